@@ -115,13 +115,16 @@ struct StepWork: Sendable {
                 reason: "pinned: the plan's records have no address of \(stepRequest.target) for \(request.url)"
             )
         }
+        var summary: [String] = ["\(request.url) answers as expected"]
         for address in addresses {
             let seen = await ports.web.probe(request, pinnedAddress: address)
-            guard seen.outcome == .passed else {
-                return .failed(reason: "\(address.map { "at \($0): " } ?? "")\(seen.summary)")
+            // A certificate that expires soon must not stop a real recovery.
+            guard seen.outcome == .passed, !seen.isWarning || !stepRequest.isDrill else {
+                return .failed(reason: "\(address.map { "at \($0): " } ?? "")\(seen.warningText ?? seen.summary)")
             }
+            if seen.isWarning { summary.append(seen.summary) }
         }
-        return .succeeded(outputs: [:], summary: "\(request.url) answers as expected")
+        return .succeeded(outputs: [:], summary: summary.unique.joined(separator: "; "))
     }
 
     /// The addresses to connect to: the given ones, those of the target, or one chosen by DNS. `nil` if the plan has none.

@@ -54,7 +54,8 @@ package indirect enum OperatorCommand: Hashable, Codable, Sendable {
     /// The status of every plan's drills.
     case drills
     /// Begins a drill now, whether or not it is due.
-    case drill(DrillID, application: ApplicationID, reason: String)
+    /// - Parameter accepting: the findings that do not fail this run; `nil` for none.
+    case drill(DrillID, application: ApplicationID, reason: String, accepting: [FindingPattern]? = nil)
     /// Runs a scenario that moves nothing, or only shows what it would do.
     case runWithOptions(RunRequest)
     /// Reverses the switch to restored data that an execution has made.
@@ -150,7 +151,7 @@ package indirect enum OperatorCommand: Hashable, Codable, Sendable {
         case .abort(let id, _): (changes: true, names: [.execution(id)])
         case .retry(let id, let step, _, _), .skip(let id, let step, _, _):
             (changes: true, names: [.execution(id), .step(step, of: id)])
-        case .drill(let drill, let application, _):
+        case .drill(let drill, let application, _, _):
             (changes: true, names: [.application(application), .drill(drill, of: application)])
         case .answer(let question, _, _, _): (changes: true, names: [.question(question)])
         case .freeze(let application, _, _), .unfreeze(let application, _), .pause(let application, _, _),

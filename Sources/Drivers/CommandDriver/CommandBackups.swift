@@ -50,7 +50,10 @@ package struct CommandBackups: BackupDriver {
             try FreeSpace(path: directory).require(Int64(clamping: request.backup.space ?? 0))
         }
         let until: String = request.selection.reaches > point.time ? request.selection.reaches.description : ""
-        let outputs: [String: String] = try await run(.restore, context, ["BACKUP": point.backup, "UNTIL": until])
+        let variables: [String: String] = [
+            "BACKUP": point.backup, "UNTIL": until, "PRECEDES_SWITCH": String(request.precedesSwitch),
+        ]
+        let outputs: [String: String] = try await run(.restore, context, variables)
         guard let connection = outputs["connection"], !connection.isEmpty else {
             throw .worthless(
                 "\(key): restore did not say where the copy is; print \(StepContext.outputMark) connection=…"

@@ -70,6 +70,10 @@ package struct Directory: Hashable, Sendable, CustomStringConvertible {
     package var exchangeDefect: String? {
         if let defect = parent.nearestExisting.writeDefect { return defect }
         if exists, identity == nil { return "\(path) is not a directory; move it away" }
+        // Moving a directory to another parent rewrites its entry for the parent.
+        if exists, access(path, W_OK) != 0, errno == EACCES {
+            return "\(path) cannot be moved, because this user cannot write to it; run Holdfast as root"
+        }
         if let point = mountPoints.first {
             return "\(point) is a mount point, which a switch cannot replace; restore a directory below it"
         }
@@ -129,6 +133,24 @@ package struct Directory: Hashable, Sendable, CustomStringConvertible {
         else { throw failure(errno, "cannot be given to the owner of \(model)") }
     }
 
+    /// Gives it to the owner and group of its entries.
+    ///
+    /// - Returns: `false` if they have several.
+    func adoptOwnerOfEntries() throws(PortError) -> Bool {
+        let names: [String] = (try? FileManager.default.contentsOfDirectory(atPath: path)) ?? []
+        let entries: [statx] = names.prefix(Self.maxSampledEntries).compactMap {
+            Directory(path: "\(path)/\($0)").status
+        }
+        guard let first = entries.first else { return true }
+        guard entries.allSatisfy({ $0.stx_uid == first.stx_uid }) else { return false }
+        guard lchown(path, first.stx_uid, first.stx_gid) == 0 else {
+            throw failure(errno, "cannot be given to the owner of its entries")
+        }
+        return true
+    }
+
+    private static let maxSampledEntries: Int = 1000
+
     /// Fails if the destination has entries (rename(2)).
     func move(to destination: Directory) async throws(PortError) {
         guard rename(path, destination.path) == 0 else { throw failure(errno, "cannot be renamed to \(destination)") }
@@ -140,7 +162,7 @@ package struct Directory: Hashable, Sendable, CustomStringConvertible {
         guard renameat2(AT_FDCWD, path, AT_FDCWD, sibling.path, holdfast_rename_exchange) == 0 else {
             throw failure(errno, "cannot be exchanged with \(sibling)")
         }
-        try await parent.sync()
+        try await BackupTool.run("sync", "--", parent.path, sibling.parent.path)
     }
 
     package func remove() async throws(PortError) {

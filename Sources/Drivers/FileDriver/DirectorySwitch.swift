@@ -1,3 +1,5 @@
+import Driver
+import Glibc
 import Ports
 
 /// Exchanges a directory in production with a restored copy. Each step is one rename, and the copy is recognised by
@@ -11,12 +13,32 @@ package struct DirectorySwitch: Sendable {
     /// The original after a switch, and the copy after an undo.
     package let kept: Directory
 
-    package init(production: Directory, label: String) {
-        self.production = production
-        staging = Directory(path: "\(production).restoring-\(label)")
-        restored = Directory(path: "\(production).restored-\(label)")
-        kept = Directory(path: "\(production).kept-\(label)")
+    /// The private directory that holds the three, if they have one.
+    private let enclosure: Directory?
+
+    /// Whatever restricts access to production by its path, such as a web server's rule, does not cover its siblings.
+    /// So copies are enclosed, unless they are private themselves.
+    package init(production: Directory, label: String, isEnclosed: Bool = false) {
+        let enclosure: Directory? = isEnclosed ? Directory(path: "\(production).holdfast-\(label)") : nil
+        func place(_ name: String) -> Directory {
+            Directory(path: enclosure.map { "\($0)/\(name)" } ?? "\(production).\(name)-\(label)")
+        }
+        (self.production, self.enclosure) = (production, enclosure)
+        (staging, restored, kept) = (place("restoring"), place("restored"), place("kept"))
     }
+
+    /// Fails if it exists: another user may have put it there.
+    func createEnclosure() async throws(PortError) {
+        if let enclosure { try await BackupTool.run("mkdir", "-m", "700", "--", enclosure.path) }
+    }
+
+    /// Nothing is deleted through a link that another user has put in its place.
+    func requireRealEnclosure() throws(PortError) {
+        guard let enclosure, enclosure.exists, enclosure.identity == nil else { return }
+        throw PortError(.rejected, "\(enclosure) is not a directory; move it away")
+    }
+
+    func removeEnclosureIfEmpty() { if let enclosure { rmdir(enclosure.path) } }
 
     package func switchOver(to copy: String) async throws(PortError) {
         guard production.identity != copy else { return try await production.parent.sync() }

@@ -73,7 +73,8 @@ package final class FileBackups: BackupDriver {
         if request.isForCheck, let first = places.first {
             let others: String = places.count > 1 ? ", and \(places.count - 1) more such places" : ""
             let remedy: String = "make sure that it has a backup, and then list it in backups.\(name).ignore"
-            listing.notes.append("backups \(name): they may lack \(first)\(others); \(remedy)")
+            let evidence: String = "backups \(name): they may lack \(first)\(others)"
+            listing.findings.append(RecoveryFinding(.dataNotBackedUp, name.rawValue, evidence, remedy: remedy))
         }
         return listing
     }
@@ -140,6 +141,7 @@ package final class FileBackups: BackupDriver {
         let missing: [Directory] = Array(sequence(first: places.production.parent) { $0.parent }.prefix { !$0.exists })
         // Other users must not see, or redirect, files that do not have their owners and modes yet.
         try await BackupTool.run("mkdir", "-p", "--", places.production.parent.path)
+        try await places.createEnclosure()
         try await BackupTool.run("mkdir", "-m", "700", "--", places.staging.path)
         try places.staging.removeDefaultACL()
         let top = Directory(path: "\(places.staging)/files")
@@ -152,7 +154,7 @@ package final class FileBackups: BackupDriver {
         }
         let files = Directory(path: top.path + root.path)
         guard Directory(resolving: files.path) == files, let identity = files.identity else { throw noRoot }
-        if request.backup.hasImplicitRoot { try Permissions.copyACLs(from: places.production, to: files) }
+        if request.backup.hasImplicitRoot { try restoreOwner(of: files, like: places.production, context) }
         for query in queries { try query.verify(in: files) }
         try await BackupTool.run("sync", "--file-system", "--", files.path)
         // A private parent may be all that protects the files.
@@ -163,33 +165,49 @@ package final class FileBackups: BackupDriver {
         }
         try await files.move(to: places.restored)
         try await places.staging.remove()
-        var restored = RestoredCopy(
+        if !(archive is TarArchives), let finding = await corruptLinks(in: places.restored) { context.report(finding) }
+        return RestoredCopy(
             connection: places.restored.path,
             details: [
                 "path": places.production.path, "identity": identity, "switches": String(request.precedesSwitch),
-                "time": request.backup.point.time.description,
+                "time": request.backup.point.time.description, Self.enclosedKey: "",
             ]
         )
-        if !(archive is TarArchives), let warning = await corruptLinks(in: places.restored) {
-            context.print("warning: \(warning)")
-            restored.warnings = [warning]
-        }
-        return restored
     }
 
-    /// Before 0.16, restic stores U+FFFD for each byte of a link's target that is not UTF-8. Returns a warning.
-    private func corruptLinks(in directory: Directory) async -> String? {
+    /// For a backup that has only the directory's contents. If production is lost too, they show who owned it.
+    private func restoreOwner(of copy: Directory, like production: Directory, _ context: StepContext) throws(PortError)
+    {
+        try Permissions.copyACLs(from: production, to: copy)
+        guard !production.exists, try !copy.adoptOwnerOfEntries() else { return }
+        context.report(
+            RecoveryFinding(
+                .attributesLost,
+                name.rawValue,
+                "the backup does not record the owner of \(production), and its entries have several",
+                remedy: "create that directory with its owner and mode, and restore again"
+            )
+        )
+    }
+
+    /// Before 0.16, restic stores U+FFFD for each byte of a link's target that is not UTF-8.
+    private func corruptLinks(in directory: Directory) async -> RecoveryFinding? {
         let words: [String] = ["find", directory.path, "-type", "l", "-lname", "*\u{FFFD}*", "-printf", #"%P\0"#]
         let tool = BackupTool(Command(words, environment: ["LC_ALL": "C"]), within: .seconds(120))
         let output: [UInt8]
         do throws(PortError) { output = try await tool.output(atMost: Self.maxLinkListSize) } catch {
-            return "the symbolic links cannot be checked: \(error.message)"
+            let evidence: String = "the symbolic links cannot be checked: \(error.message)"
+            return RecoveryFinding(.notChecked, name.rawValue, evidence, remedy: "correct that")
         }
         let found: [String] = output.split(separator: 0).map { String(decoding: $0, as: UTF8.self) }
         let links: [String] = found.filter { !ignored.covers($0.pathSegments) }.map(\.asShown).sorted()
         guard !links.isEmpty else { return nil }
-        let remedy: String = "a target that is not UTF-8 needs restic 0.16 or later"
-        return "restic may have corrupted the symbolic links \(links.excerpt(separator: ", ")): \(remedy)"
+        return RecoveryFinding(
+            .valuesAltered,
+            name.rawValue,
+            "restic may have corrupted the symbolic links \(links.excerpt(separator: ", "))",
+            remedy: "a target that is not UTF-8 needs restic 0.16 or later"
+        )
     }
 
     /// Thousands of names, of which a warning shows three.
@@ -218,8 +236,12 @@ package final class FileBackups: BackupDriver {
 
     package func discard(_ copy: RestoredCopy?, _ context: StepContext) async throws(PortError) {
         let places: DirectorySwitch = places(of: copy, context)
-        let all: [Directory] =
-            [places.staging, places.restored] + (copy == nil && !context.isTest ? [] : [places.kept])
+        try places.requireRealEnclosure()
+        // Nothing records where an unfinished copy is, and it may be from a release that had no enclosures.
+        let open = DirectorySwitch(production: places.production, label: label(context))
+        let all: [Directory] = (copy == nil ? [places, open] : [places]).flatMap {
+            [$0.staging, $0.restored] + (copy == nil && !context.isTest ? [] : [$0.kept])
+        }
         for directory in all {
             guard !directory.contains(Directory(resolving: path)) else {
                 throw PortError(.rejected, "\(directory) is in production: backups.\(name).files.path leads there")
@@ -228,13 +250,20 @@ package final class FileBackups: BackupDriver {
         }
         try context.beginDeletion()
         for directory in all { try await directory.remove() }
+        places.removeEnclosureIfEmpty()
     }
 
     /// A copy stays with the directory that it was restored for, even if agent.yaml changes.
     private func places(of copy: RestoredCopy?, _ context: StepContext) -> DirectorySwitch {
         let production: Directory = copy?.details["path"].map { Directory(path: $0) } ?? Directory(resolving: path)
-        return DirectorySwitch(production: production, label: "\(name)@\(context.copy)")
+        let isEnclosed: Bool = copy.map { $0.details[Self.enclosedKey] != nil } ?? true
+        return DirectorySwitch(production: production, label: label(context), isEnclosed: isEnclosed)
     }
+
+    private func label(_ context: StepContext) -> String { "\(name)@\(context.copy)" }
+
+    /// The detail of a copy that is in a private directory.
+    private static let enclosedKey: String = "enclosed"
 
     /// Runs until it is cancelled. It measures the directory, because restic reports progress only since 0.16.
     private func reportProgress(in directory: Directory, of total: UInt64, _ context: StepContext) async {

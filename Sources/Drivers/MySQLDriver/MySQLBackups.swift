@@ -154,19 +154,18 @@ package struct MySQLBackups: BackupDriver {
                 throw PortError.worthless("the copy fails the query \(query): \(error.message)")
             }
         }
-        var warnings: [String] = []
-        do throws(PortError) { warnings = try await servers.ask("inexact_data").compactMap(\.first) } catch {
-            warnings = ["the copy was not checked for data that dumps alter or omit: \(error.message)"]
+        do throws(PortError) {
+            try await servers.ask("inexact_data").compactMap { RecoveryFinding(fields: $0) }.forEach(context.report)
+        } catch {
+            let evidence: String = "the copy was not checked for data that dumps alter or omit: \(error.message)"
+            context.report(RecoveryFinding(.notChecked, name.rawValue, evidence, remedy: "correct that"))
         }
-        for warning in warnings { context.print("warning: \(warning)") }
         try await BackupTool.run("sync", "--file-system", "--", places.restored.path)
         details["path"] = places.production.path
         details["identity"] = places.restored.identity
         details["switches"] = String(request.precedesSwitch)
         let words: [String] = try await servers.ask("connection").map { ShellText.word($0[0]) }
-        var restored = RestoredCopy(connection: words.joined(separator: " "), details: details)
-        restored.warnings = warnings
-        return restored
+        return RestoredCopy(connection: words.joined(separator: " "), details: details)
     }
 
     package func rehearseSwitch(to copy: RestoredCopy, _ context: StepContext) async throws(PortError) -> Bool {

@@ -8,6 +8,8 @@ package struct ClientLogin: Hashable, Sendable {
     package var database: String
     package var route: Route
     package var isIPv6: Bool = false
+    /// The address from which it would connect, where that is known.
+    package var address: String?
 }
 
 extension ClientSession {
@@ -29,12 +31,16 @@ package struct ServerConfiguration {
 
     private let connection: PostgresConnection
 
-    /// `nil` if the role may not execute ``functions``. The limit covers all later queries too.
-    package init?(of place: String, within limit: Duration) throws(PostgresFailure) {
+    /// The limit covers all later queries too.
+    package init(of place: String, within limit: Duration) throws(PostgresFailure) {
         connection = try PostgresConnection(place, until: .now + limit)
+    }
+
+    /// Whether the role may execute ``functions``, which ``firstError()`` and ``mayAdmit(_:)`` need.
+    package func mayReadFiles() throws(PostgresFailure) -> Bool {
         let rights: [String] = Self.functions.map { "has_function_privilege('\($0)', 'EXECUTE')" }
         let query: String = "SELECT \(rights.joined(separator: " AND ")) AS allowed"
-        guard try connection.simpleQuery(query).first?.flag("allowed") == true else { return nil }
+        return try connection.simpleQuery(query).first?.flag("allowed") == true
     }
 
     /// Whether the server is a standby that a move may promote.
@@ -43,9 +49,11 @@ package struct ServerConfiguration {
         return try connection.simpleQuery(query).contains { $0.text("fence") == nil }
     }
 
-    /// Whether the server is a standby that is connected to its source.
-    package func isStreaming() throws(PostgresFailure) -> Bool {
-        try !connection.simpleQuery("SELECT pid FROM pg_stat_wal_receiver WHERE status = 'streaming'").isEmpty
+    /// The server that it streams from; `nil` unless it is a standby that is connected to its source.
+    package func sender() throws(PostgresFailure) -> (host: String, port: Int?)? {
+        let query: String = "SELECT sender_host, sender_port FROM pg_stat_wal_receiver WHERE status = 'streaming'"
+        let row: PostgresRow? = try connection.simpleQuery(query).first
+        return row?.text("sender_host").map { ($0, row?.integer("sender_port")) }
     }
 
     /// Whether all transactions are read-only by default, which a promotion does not change.
@@ -73,17 +81,21 @@ package struct ServerConfiguration {
 
     /// Whether `pg_hba.conf` has a rule that could admit the login, and that no earlier `reject` rule covers.
     ///
-    /// Clients have other addresses in each region, so those are not compared. But rules for everyone on the server's own host,
-    /// as distributions ship them, admit no client from the network.
+    /// Clients have other addresses in each region, so only one that is known is compared. But rules for everyone on the server's
+    /// own host, as distributions ship them, admit no client from the network.
     package func mayAdmit(_ login: ClientLogin) throws(PostgresFailure) -> Bool {
         let query: String = """
             SET LOCAL standard_conforming_strings = on;
             WITH login AS (
                 SELECT oid, rolname, rolsuper, \(TableFenceScript.quoted(login.database))::text AS db,
-                    '\(login.route.rawValue)'::text AS route, '\(login.isIPv6 ? "::" : "0.0.0.0")'::text AS any_mask
+                    '\(login.route.rawValue)'::text AS route, '\(login.isIPv6 ? "::" : "0.0.0.0")'::text AS any_mask,
+                    \(login.address.map(TableFenceScript.quoted) ?? "NULL")::inet AS origin
                 FROM pg_roles WHERE rolname = \(TableFenceScript.quoted(login.role))
             ), rules AS (
                 SELECT h.* FROM login r, pg_hba_file_rules() WITH ORDINALITY h WHERE h.error IS NULL
+                AND CASE WHEN origin IS NULL OR h.netmask IS NULL THEN origin IS NULL OR h.type <> 'local'
+                    WHEN family(origin) <> family(h.address::inet) THEN false
+                    ELSE origin & h.netmask::inet = h.address::inet & h.netmask::inet END
                 AND EXISTS (SELECT FROM unnest(h.database) n WHERE CASE WHEN n LIKE '/%' THEN db ~ substr(n, 2)
                     WHEN n IN ('samerole', 'samegroup') THEN h.auth_method <> 'reject'
                     ELSE n IN ('all', db) OR n = 'sameuser' AND db = r.rolname END)

@@ -1,40 +1,34 @@
-/// A search of a standby's databases for what replication does not bring to it.
+/// A search of a server's databases for what replication does not bring to a standby.
 package struct StandbyGaps: Sendable {
-    /// The first one, as `DATABASE.SCHEMA.TABLE`.
-    package private(set) var unloggedTable: String?
-    /// The first extension that needs a library, and is not installed on its host.
-    package private(set) var missingExtension: (name: String, database: String)?
-    /// The first database whose collation has another version on its host.
-    package private(set) var changedCollation: String?
+    /// As `DATABASE.SCHEMA.TABLE`.
+    package private(set) var unloggedTables: [String] = []
+    /// The extensions that need a library, and are not installed on its host.
+    package private(set) var missingExtensions: [(name: String, database: String)] = []
+    /// The indexes that were built with another version of a collation than its host has.
+    package private(set) var changedCollations: [(database: String, indexes: [String])] = []
     /// The databases that could not be searched.
     package private(set) var skipped: [(database: String, reason: String)] = []
 
     package init(at place: String, within limit: Duration) throws(PostgresFailure) {
         let deadline: ContinuousClock.Instant = .now + limit
         let server = try ConnectionString(place)
-        let rows: [PostgresRow] = try PostgresConnection(place, until: deadline).simpleQuery(Self.databases)
-        if rows.first?.flag("has_versions") == true {
-            changedCollation = try? ServerState.answer(
-                to: "\(Self.changedCollations) LIMIT 1",
-                by: place,
-                within: limit
-            )
-        }
-        for row in rows {
+        for row in try PostgresConnection(place, until: deadline).simpleQuery(Self.databases) {
             guard let database = row.text("datname") else { continue }
             guard row.text("may_connect") == "true" else {
-                skipped.append((database, "on the primary, GRANT CONNECT on it to the agent's role"))
+                skipped.append((database, "the agent's role needs GRANT CONNECT on it"))
                 continue
             }
             guard ContinuousClock.now < deadline else {
-                skipped.append((database, "the search timed out; look for relpersistence = 'u' in pg_class"))
+                skipped.append((database, "the search timed out"))
                 continue
             }
             do throws(PostgresFailure) {
                 let connection = try PostgresConnection(server.using(database: database).text, until: deadline)
-                let found: PostgresRow? = try connection.simpleQuery(Self.contents).first
-                unloggedTable = unloggedTable ?? found?.text("unlogged").map { "\(database).\($0)" }
-                if missingExtension == nil, let name = found?.text("missing") { missingExtension = (name, database) }
+                let found: [PostgresRow] = try connection.simpleQuery(Self.contents(row.flag("has_versions")))
+                unloggedTables += found.compactMap { $0.text("unlogged") }.map { "\(database).\($0)" }
+                missingExtensions += found.compactMap { $0.text("missing") }.map { ($0, database) }
+                let indexes: [String] = found.compactMap { $0.text("index") }
+                if !indexes.isEmpty { changedCollations.append((database, indexes)) }
             } catch {
                 skipped.append((database, error.message))
             }
@@ -42,7 +36,7 @@ package struct StandbyGaps: Sendable {
     }
 
     /// The databases whose text indexes were built with other locales than this host's. It needs PostgreSQL 15.
-    package static let changedCollations: String = """
+    package static let databasesOfOtherCollation: String = """
         SELECT datname FROM pg_database WHERE NOT datistemplate AND (datname <> 'postgres' OR datname = current_database())
             AND datcollversion <> coalesce(pg_database_collation_actual_version(oid), '')
         """
@@ -53,12 +47,23 @@ package struct StandbyGaps: Sendable {
         FROM pg_database WHERE datallowconn AND NOT datistemplate ORDER BY 1
         """
 
-    /// The fence has unlogged tables of its own.
-    private static let contents: String = """
-        SELECT (SELECT oid::regclass::text FROM pg_class
-                WHERE relpersistence = 'u' AND relkind = 'r' AND relnamespace::regnamespace::text <> 'holdfast' ORDER BY 1 LIMIT 1) AS unlogged,
-            (SELECT extname FROM pg_extension e WHERE extname NOT IN (SELECT name FROM pg_available_extensions) AND EXISTS (
+    /// The fence has unlogged tables of its own. Only PostgreSQL 15 and later record the version of the default collation.
+    private static func contents(_ hasVersions: Bool) -> String {
+        let defaultChanged: String = hasVersions ? "current_database() IN (\(databasesOfOtherCollation))" : "false"
+        return """
+            SELECT nspname || '.' || relname AS unlogged FROM pg_class JOIN pg_namespace n ON n.oid = relnamespace
+            WHERE relpersistence = 'u' AND relkind = 'r' AND nspname <> 'holdfast' ORDER BY 1 LIMIT \(maxRows);
+            SELECT extname AS missing FROM pg_extension e WHERE extname NOT IN (SELECT name FROM pg_available_extensions) AND EXISTS (
                 SELECT FROM pg_depend JOIN pg_proc p ON classid = 'pg_proc'::regclass AND objid = p.oid
-                WHERE refclassid = 'pg_extension'::regclass AND refobjid = e.oid AND probin IS NOT NULL) ORDER BY 1 LIMIT 1) AS missing
-        """
+                WHERE refclassid = 'pg_extension'::regclass AND refobjid = e.oid AND probin IS NOT NULL) ORDER BY 1 LIMIT \(maxRows);
+            WITH used AS MATERIALIZED (SELECT DISTINCT unnest(indcollation::oid[]) AS id FROM pg_index WHERE indexrelid >= 16384),
+                changed AS MATERIALIZED (SELECT id FROM used WHERE (SELECT CASE WHEN collprovider = 'd' THEN \(defaultChanged)
+                    ELSE collversion <> pg_collation_actual_version(oid) END FROM pg_collation WHERE oid = id))
+            SELECT indexrelid::regclass::text AS index FROM pg_index
+            WHERE indexrelid >= 16384 AND indcollation::oid[] && ARRAY(TABLE changed) ORDER BY 1 LIMIT \(maxRows)
+            """
+    }
+
+    /// More than any report names.
+    private static let maxRows: Int = 1000
 }

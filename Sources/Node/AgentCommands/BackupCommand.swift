@@ -68,10 +68,11 @@ struct BackupTestCommand: AsyncParsableCommand {
 
     @OptionGroup var options: BackupOptions
     @OptionGroup var queries: QueryOptions
+    @OptionGroup var overrides: OverrideOptions
 
     func run() async throws {
         let (driver, context, ignored) = try options.load()
-        let request = RestoreOptions(queries: queries.all, ignoring: ignored)
+        let request = RestoreOptions(queries: queries.all, ignoring: ignored, overrides)
         try await unlessStopped {
             try await context.run { try await RestoreTest(of: driver, context: context).run(request) }
         }
@@ -90,12 +91,7 @@ struct BackupRestoreCommand: AsyncParsableCommand {
     @Option(help: "A time such as 2026-11-23T08:15:00Z, the name of a backup, or latest (the default).")
     var to: String?
 
-    @Option(help: "Continue even if the backup or the restored copy looks damaged or incomplete.")
-    var override: Override?
-
-    enum Override: String, CaseIterable, ExpressibleByArgument {
-        case suspectBackup = "suspect-backup"
-    }
+    @OptionGroup var overrides: OverrideOptions
 
     func run() async throws {
         let target: RecoveryTarget = try await options.options.target(to ?? stepParameter(BackupAction.target))
@@ -104,9 +100,14 @@ struct BackupRestoreCommand: AsyncParsableCommand {
         if let announced, notBefore == nil {
             throw PortError(.rejected, "HOLDFAST_NOT_BEFORE: \(announced) is not a time, such as 2026-11-23T08:15:00Z")
         }
-        var request = RestoreOptions(queries: queries.all, ignoring: (try? options.options.load().ignored) ?? [])
+        var request = RestoreOptions(
+            queries: queries.all,
+            ignoring: (try? options.options.load().ignored) ?? [],
+            overrides
+        )
         (request.target, request.notBefore, request.base) = (target, notBefore, stepParameter(BackupAction.base))
-        request.acceptsSuspect = override != nil || stepParameter(BackupAction.acceptSuspect) == "true"
+        request.acceptsSuspect =
+            overrides.all.contains(.suspectBackup) || stepParameter(BackupAction.acceptSuspect) == "true"
         try await options.run(.restore(request))
     }
 }
@@ -218,9 +219,37 @@ struct QueryOptions: ParsableArguments {
     }
 }
 
+struct OverrideOptions: ParsableArguments {
+    @Option(
+        name: .customLong("override"),
+        help: ArgumentHelp(
+            "Findings to accept, as CODE:SUBJECT, separated by commas. For a restore, suspect-backup continues even if the backup or its copy looks damaged or incomplete.",
+            valueName: "names"
+        )
+    )
+    private var names: [String] = []
+
+    private var given: [String] { names.flatMap { $0.fields(separatedBy: ",") } }
+
+    var all: [GateOverride] { given.compactMap { GateOverride(rawValue: $0) } }
+
+    func validate() throws {
+        let wrong: String? = given.first {
+            GateOverride(rawValue: $0) != .suspectBackup && FindingPattern(rawValue: $0) == nil
+        }
+        if let wrong {
+            throw ValidationError(
+                "--override: \(ShellText.word(wrong)) is neither suspect-backup nor a finding's CODE:SUBJECT"
+            )
+        }
+    }
+}
+
 extension RestoreOptions {
-    fileprivate init(queries: [String], ignoring ignored: [String]) {
+    fileprivate init(queries: [String], ignoring ignored: [String], _ overrides: OverrideOptions) {
         self.init(queries: queries)
+        let ofStep: [String] = stepParameter(BackupAction.acceptedFindings)?.fields(separatedBy: ",") ?? []
+        accepted = overrides.all.acceptedFindings + ofStep.compactMap { FindingPattern(rawValue: $0) }
         (self.ignored, precedesSwitch) = (ignored, stepParameter(BackupAction.precedesSwitch) == "true")
     }
 }

@@ -159,7 +159,8 @@ extension LocalCheckRunner {
         let file = check.text("credentials_file").map {
             AWSCredentialSource.file($0, profile: check.text("profile") ?? "default")
         }
-        let client = AWSClient(service, in: region, file ?? .environment, trustFile: nil, over: web)
+        let source: AWSCredentialSource = file ?? check.text("profile").map { .profile($0) } ?? .environment
+        let client = AWSClient(service, in: region, source, trustFile: nil, over: web)
         let (start, deadline) = (ContinuousClock.now, SystemTime().instant + check.timeout)
         let judgement: Judgement
         do throws(AWSFailure) {

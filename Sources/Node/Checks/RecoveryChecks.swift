@@ -110,6 +110,7 @@ extension LocalCheckRunner {
                 figures: judgement.figures
             )
             observation.recoveryPoints = RecoveryPointList(judgement.points, skipped: judgement.skipped)
+            observation.findings = judgement.findings.isEmpty ? nil : judgement.findings
             observation.notes = judgement.notes.isEmpty ? nil : judgement.notes
             return observation
         }

@@ -112,16 +112,21 @@ private struct DrillRunCommand: MutatingCommand, StandaloneCommand {
     @Option(
         name: .customLong("override"),
         help: ArgumentHelp(
-            "Standalone only: a safety check to override. Only readiness affects a drill.",
+            "Findings to accept, or, standalone only, readiness. Other gates do not affect a drill.",
             valueName: "gates"
         )
     )
     var overrides: [OverrideArgument] = []
 
-    var request: OperatorCommand { .drill(drill, application: application, reason: reason) }
+    var request: OperatorCommand {
+        let accepted: [FindingPattern] = overrides.flatMap(\.gates).acceptedFindings
+        return .drill(drill, application: application, reason: reason, accepting: accepted.isEmpty ? nil : accepted)
+    }
 
     func run(in environment: CommandEnvironment) async throws(CommandFailure) {
-        guard !answers.isUsed, inputs.values.isEmpty, overrides.isEmpty else { throw .standaloneOnly }
+        guard !answers.isUsed, inputs.values.isEmpty,
+            !overrides.flatMap(\.gates).contains(where: GateOverride.gates.contains)
+        else { throw .standaloneOnly }
         let cluster = try connection.cluster(in: environment)
         let answer = try await cluster.send(request)
         if case .move(let move) = answer.body {
@@ -150,7 +155,7 @@ private struct DrillRunCommand: MutatingCommand, StandaloneCommand {
     var subject: ApplicationID? { application }
 
     func run(standalone session: StandaloneSession) async throws(CommandFailure) {
-        if let gate = overrides.flatMap(\.gates).first(where: { $0 != .readiness }) {
+        if let gate = overrides.flatMap(\.gates).first(where: { $0 != .readiness && GateOverride.gates.contains($0) }) {
             session.environment.warn("--override \(gate.rawValue) has no effect on a drill")
         }
         try await StandaloneRun(

@@ -122,7 +122,7 @@ struct MoveOptions: ParsableArguments {
     @Option(
         name: .customLong("override"),
         help: ArgumentHelp(
-            "Safety checks (gates) to override, separated by commas.",
+            "Safety checks (gates) and findings to override, separated by commas.",
             valueName: "gates"
         )
     )

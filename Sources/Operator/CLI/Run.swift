@@ -58,7 +58,7 @@ struct RunCommand: StandaloneCommand, OperatorCommandSource {
     @Option(
         name: .customLong("override"),
         help: ArgumentHelp(
-            "Safety checks (gates) to override, separated by commas. target-health and old-primary apply only to a change of region.",
+            "Safety checks (gates) and findings to override, separated by commas. target-health and old-primary apply only to a change of region.",
             valueName: "gates"
         )
     )

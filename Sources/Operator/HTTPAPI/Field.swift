@@ -148,6 +148,22 @@ extension Field where Value == Int {
     }
 }
 
+extension Field where Value == GateOverride {
+    static var override: Field {
+        let gates: [String] = GateOverride.gates.map(\.rawValue)
+        let codes: String = RecoveryFinding.Code.allCases.map(\.rawValue).joined(separator: "|")
+        return Field(
+            "",
+            "",
+            rule: "one of \(gates.joined(separator: ", ")), or a finding's CODE:SUBJECT",
+            pattern: "^(\(gates.joined(separator: "|"))|(\(codes)):([A-Za-z0-9._/@+%-]+\\*?|\\*))$",
+            length: 1...1000,
+            example: GateOverride.targetHealth.rawValue,
+            make: { GateOverride(rawValue: $0) }
+        )
+    }
+}
+
 extension Field where Value: RawRepresentable<String> & CaseIterable & SendableMetatype {
     static func choice(_ name: String, _ meaning: String) -> Field {
         let names = Value.allCases.map(\.rawValue)

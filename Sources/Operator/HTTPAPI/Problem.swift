@@ -80,7 +80,7 @@ struct Problem: Error, Sendable {
             guard !denials.isEmpty, denials.allSatisfy({ $0.override != nil || $0.acceptLoss != nil }) else {
                 return nil
             }
-            let gates: [GateOverride] = GateOverride.allCases.filter(denials.compactMap(\.override).contains)
+            let gates: [GateOverride] = denials.compactMap(\.override).unique
             overrides = gates.isEmpty ? nil : gates
             acceptedLoss = denials.compactMap(\.acceptLoss).max()?.text
         }

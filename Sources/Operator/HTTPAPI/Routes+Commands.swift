@@ -25,9 +25,9 @@ extension Field where Value == Duration {
 }
 
 extension Field where Value == [GateOverride] {
-    fileprivate static let overrides: Field = Field<GateOverride>.choice("", "").list(
+    fileprivate static let overrides: Field = Field<GateOverride>.override.list(
         "overrides",
-        "Gates to override. Messages call it `--override`."
+        "Gates and findings to override. Messages call it `--override`."
     )
 }
 

@@ -200,7 +200,7 @@ import Testing
             environment: ["DSN": server.place()]
         )
         let seen = await run("postgres.replication", ["database": "copy"], on: runner)
-        #expect(seen.notes?.first?.contains("clear synchronous_standby_names") == true)
+        #expect(seen.findings?.first?.remedy.contains("clear synchronous_standby_names") == true)
     }
 
     /// A change data capture client is not a standby, but its slot still retains WAL.
@@ -213,7 +213,7 @@ import Testing
         let seen = await run("postgres.replication", ["database": "main"], on: runner)
         #expect(seen.outcome == .passed && seen.summary.hasPrefix("warning: "))
         #expect(seen.summary.contains("logical slot changes is idle and keeps "), "\(seen.summary)")
-        #expect(seen.summary.contains("no standby has logical slot changes"), "\(seen.summary)")
+        #expect(seen.findings?.map(\.id.rawValue) == ["replication-stops:changes"])
         let isSeen = await eventually {
             let seen = await run("postgres.replication", ["database": "copy"], on: runner)
             return seen.outcome == .passed && seen.summary.contains("pg_drop_replication_slot('left')")

@@ -15,7 +15,7 @@ import Testing
     }
 
     private func configuration(of server: PostgresServer) throws -> ServerConfiguration {
-        try #require(try ServerConfiguration(of: server.place(), within: .seconds(60)))
+        try ServerConfiguration(of: server.place(), within: .seconds(60))
     }
 
     @Test func onlyErrorsThatPreventAStartAreReported() throws {
@@ -86,8 +86,9 @@ import Testing
                 let seen = await checks.observeReplication(
                     for: .sample("postgres.replication", ["database": "main"], id: "lag", timeout: .seconds(20))
                 )
-                let hasNote = note.map { seen.notes?.first?.contains($0) == true } ?? (seen.notes == nil)
-                return hasNote && !seen.figures.isEmpty && (seen.figure(.misconfigured) == 1) == isDefect
+                let found = seen.findings ?? []
+                let isNamed = note.map { note in found.contains { $0.text.contains(note) } } ?? found.isEmpty
+                return isNamed && !seen.figures.isEmpty && found.contains { $0.blocks(.plannedMove) } == isDefect
             }
         }
         let sessions = try ["shop", "exporter"].map {
@@ -144,7 +145,8 @@ import Testing
         func refuses(for name: String) async -> Bool {
             await eventually {
                 await audit.refresh()
-                return seen(.end).figure(.misconfigured) == 1 && seen(.end).notes?.first?.contains(name) == true
+                return seen(.end).findings?.contains { $0.code == .serverMisconfigured && $0.text.contains(name) }
+                    == true
             }
         }
         try install("pg_controldata")
@@ -153,13 +155,13 @@ import Testing
         #expect(await refuses(for: "(PostgreSQL) 10.1"))
         try install("pg_waldump")
         await audit.refresh()
-        #expect(seen(.end).figure(.misconfigured) == nil)
+        #expect(seen(.end).findings == nil)
         try install("pg_controldata", "")
         #expect(await refuses(for: "pg_controldata"))
-        #expect(seen(.received).figure(.misconfigured) == nil && seen(.received).notes != nil)
+        #expect(seen(.received).findings == nil && seen(.received).notes != nil)
     }
 
-    @Test func auditThatFailsIsNotedAndRefusesNoMove() async throws {
+    @Test func auditThatFailsIsUnverified() async throws {
         let (host, server) = (try ServerHost(), try PostgresServer())
         let audit = ConfigurationAudit(
             ConfiguredDatabase(
@@ -170,38 +172,84 @@ import Testing
         )
         await audit.refresh()
         let seen = audit.annotate(Observation(outcome: .passed, summary: "", took: .zero, figures: ["a": 1]), in: "a")
-        #expect(seen.notes?.first?.contains("is not checked for configuration errors") == true)
-        #expect(seen.figure(.misconfigured) == nil)
+        #expect(seen.findings?.map(\.code) == [.notChecked])
     }
 
-    @Test func missingExtensionAndChangedCollationAreFound() throws {
+    @Test func clientWithAKnownAddressNeedsARuleForIt() throws {
         let server = try PostgresServer()
-        try server.execute("CREATE EXTENSION citext")
-        #expect(try StandbyGaps(at: server.place(), within: .seconds(60)).defect == nil)
+        try server.execute("CREATE ROLE shop")
+        let login = ClientLogin(role: "shop", database: "shop", route: .network, address: "10.2.0.5")
+        for (rule, admits) in [
+            ("host all all 10.2.0.0/24 md5", true), ("host all all 10.1.0.0/24 md5", false),
+            ("host all all all md5", true),
+            ("host all all ::/0 md5", false), ("local all all trust", false),
+            ("host all all 10.1.0.0/24 reject\nhost all all 10.0.0.0/8 md5", true),
+        ] {
+            try write(rule, to: "pg_hba.conf", of: server)
+            #expect(try configuration(of: server).mayAdmit(login) == admits, "\(rule)")
+        }
+    }
+
+    /// The cases are PostgreSQL's own: every flag and choice that a client could notice, and that a reload changes.
+    @Test func eachClientSettingThatDiffersIsFoundAlone() async throws {
+        let (primary, other) = (try PostgresServer(), try PostgresServer())
+        func settings(_ server: PostgresServer) throws -> ServerSettings {
+            try ServerSettings(at: server.place(), within: .seconds(60))
+        }
+        let source = try settings(primary)
+        let changes = try PostgresConnection(other.place(), until: .now + .seconds(60)).simpleQuery(
+            """
+            SELECT name, CASE vartype WHEN 'bool' THEN (NOT setting::bool)::text
+                ELSE (SELECT min(v) FROM unnest(enumvals) v WHERE v <> setting) END AS value
+            FROM pg_settings WHERE vartype IN ('bool', 'enum') AND context IN ('user', 'superuser') AND name !~ 'transaction_'
+                AND category ~ '^(Client Connection Defaults|Version and Platform)' AND name !~ '^jit'
+            UNION ALL VALUES ('search_path', 'sales'), ('TimeZone', 'Asia/Tokyo'), ('statement_timeout', '1min')
+            """
+        )
+        #expect(changes.count > 10)
+        for change in changes {
+            let (name, value) = (try #require(change.text("name")), try #require(change.text("value")))
+            try other.execute(
+                "ALTER SYSTEM RESET ALL",
+                "ALTER SYSTEM SET \(name) = '\(value)'",
+                "SELECT pg_reload_conf()"
+            )
+            #expect(await eventually { (try? settings(other).differences(from: source)) == [name] }, "\(name)")
+        }
+    }
+
+    @Test func missingExtensionAndIndexesOfAChangedCollationAreFound() throws {
+        let server = try PostgresServer()
+        try server.execute("CREATE EXTENSION citext", "CREATE TABLE users (id int PRIMARY KEY, email text UNIQUE)")
+        func findings() throws -> [RecoveryFinding] {
+            let gaps = try StandbyGaps(at: server.place(), within: .seconds(60))
+            return gaps.standbyFindings + gaps.collationFindings
+        }
+        #expect(try findings() == [])
         try server.execute(
             "UPDATE pg_extension SET extname = 'gone' WHERE extname = 'citext'",
             "UPDATE pg_database SET datcollversion = '2.17'"
         )
-        let gaps = try StandbyGaps(at: server.place(), within: .seconds(60))
-        #expect(gaps.defect?.contains("extension gone") == true && gaps.changedCollation == "postgres")
+        #expect(try findings().map(\.id.rawValue) == ["extension-missing:gone", "collation-changed:postgres"])
+        #expect(try findings().last?.evidence.hasSuffix(": public.users_email_key") == true)
     }
 
     @Test func unloggedTablesAreFoundInAnyDatabaseExceptThoseOfTheFence() throws {
         let server = try PostgresServer()
         try server.execute("CREATE DATABASE shop", "CREATE SCHEMA holdfast; CREATE UNLOGGED TABLE holdfast.closed ()")
-        #expect(try StandbyGaps(at: server.place(), within: .seconds(60)).warnings == [])
+        #expect(try StandbyGaps(at: server.place(), within: .seconds(60)).standbyFindings == [])
         _ = try PostgresConnection(server.place() + " dbname=shop", until: .now + .seconds(60)).ask(
             "CREATE UNLOGGED TABLE carts ()"
         )
-        #expect(try StandbyGaps(at: server.place(), within: .seconds(60)).unloggedTable == "shop.public.carts")
+        #expect(try StandbyGaps(at: server.place(), within: .seconds(60)).unloggedTables == ["shop.public.carts"])
         try server.execute("CREATE ROLE agent LOGIN")
         for (change, reason) in [
             ("ALTER DATABASE shop CONNECTION LIMIT 0", "too many connections"),
             ("REVOKE CONNECT ON DATABASE shop FROM PUBLIC", "GRANT CONNECT"),
         ] {
             try server.execute(change)
-            let warning = try StandbyGaps(at: server.place(user: "agent"), within: .seconds(60)).warnings.joined()
-            #expect(warning.contains("and unlogged tables in database shop") && warning.contains(reason))
+            let found = try StandbyGaps(at: server.place(user: "agent"), within: .seconds(60)).standbyFindings
+            #expect(found.map(\.id.rawValue) == ["not-checked:shop"] && found[0].evidence.contains(reason))
         }
     }
 }

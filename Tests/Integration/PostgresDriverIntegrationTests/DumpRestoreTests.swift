@@ -62,7 +62,9 @@ import Testing
             GRANT UPDATE ON LARGE OBJECT 1 TO editor; GRANT SELECT ON LARGE OBJECT 2, 3 TO reader
             """
         try dump("psql -Xq -c \(ShellText.word(objects)); \(job)")
-        try await site.drill(site.backups(database: Self.name), "SELECT count(*) = 7 FROM orders")
+        // A plain dump lacks the database's own settings.
+        let accepted = job.contains("-F") ? nil : "setting-differs:*"
+        try await site.drill(site.backups(database: Self.name), "SELECT count(*) = 7 FROM orders", accepting: accepted)
         #expect(site.host.printed.output("comparison") == "matches production")
     }
 

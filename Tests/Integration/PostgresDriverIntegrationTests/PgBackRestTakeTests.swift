@@ -196,7 +196,7 @@ import Testing
         }
         try site.shell("mv repo2 lost")
         let judgement = try await judge()
-        #expect(judgement.problems.isEmpty && judgement.notes.joined().contains("repo2 was not checked"))
+        #expect(judgement.problems.isEmpty && judgement.findings.map(\.id.rawValue) == ["copy-unusable:main/repo2"])
     }
 
     @Test func fullBackupFollowsOneThatWasExpiredByHand() async throws {

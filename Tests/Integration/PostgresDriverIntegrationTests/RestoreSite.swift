@@ -129,8 +129,14 @@ final class RestoreSite {
         )
     }
 
-    func drill(_ backups: PostgresBackups, _ queries: String..., ignoring ignored: [String] = []) async throws {
+    func drill(
+        _ backups: PostgresBackups,
+        _ queries: String...,
+        ignoring ignored: [String] = [],
+        accepting: String? = nil
+    ) async throws {
         var options = RestoreOptions(queries: queries)
+        options.accepted = try accepting.map { [try #require(FindingPattern(rawValue: $0))] } ?? []
         (options.precedesSwitch, options.ignored) = (true, ignored)
         try await RestoreTest(of: backups, context: host.context()).run(options)
     }

@@ -94,8 +94,9 @@ import Testing
 
     @Test func drillNamesAMissingSynchronousStandby() async throws {
         try site.server.execute("ALTER SYSTEM SET synchronous_standby_names = 'gone'", "SELECT pg_reload_conf()")
-        try await site.drill(site.backups(database: "postgres"))
-        #expect(site.host.printed.text.contains("would wait for a synchronous standby"))
+        await site.expectRefusal("would wait for a synchronous standby") {
+            try await site.drill(site.backups(database: "postgres"))
+        }
     }
 
     @Test func preparedTransactionBlocksTheSwitchButNotTheProfile() async throws {

@@ -24,7 +24,7 @@ struct FileCoverageTests {
 
     private func notes() async throws -> String {
         let backups = BackupSet(try host.definition.makeDriver(named: "main"), in: host.directories)
-        return try await backups.judge(by: BackupLimits(), within: .seconds(120)).get().notes.joined()
+        return try await backups.judge(by: BackupLimits(), within: .seconds(120)).get().findings.map(\.text).joined()
     }
 
     @Test(arguments: [
@@ -66,11 +66,32 @@ struct FileCoverageTests {
         #expect(try await comparison() == matches)
     }
 
-    @Test(arguments: ["$PWD/volume/1", "../data.kept-main@a/1"])
+    @Test(arguments: ["$PWD/volume/1", "../data.holdfast-main@a/kept/1"])
     func linkToLittleDataIsOnlyReported(target: String) async throws {
         try await host.sh("ln -s \(target) data/link")
         try await backUp()
         #expect(try await comparison().contains("the link link -> "))
+    }
+
+    @Test func backupOfNothingButALinkIsSuspect() async throws {
+        try await host.sh("rm -r data; mkdir data; ln -s $PWD/lost data/link")
+        try await backUp()
+        await host.fail("test", with: "the link link -> ")
+    }
+
+    @Test func copiesAreClosedToOtherUsers() async throws {
+        try await backUp()
+        try await host.succeed("restore --copy a")
+        try await host.succeed("switch --copy a")
+        #expect(try await host.sh("stat -c %a data.*") == "700")
+    }
+
+    @Test func lostDirectoryGetsTheOwnerOfItsEntries() async throws {
+        try await host.sh("chown -R 700:700 data")
+        try await backUp("data/*")
+        try await host.sh("rm -r data")
+        let copy = try #require(try await host.succeed("restore")["connection"])
+        #expect(try await host.sh("stat -c %u \(copy)") == "700")
     }
 
     @Test func harmlessLinksAreNotReported() async throws {
@@ -121,7 +142,10 @@ struct FileCoverageTests {
 
     @Test func attributeThatCannotBeRestoredIsNamed() async throws {
         try await backUp("--format=pax --pax-option=SCHILY.xattr.none.x:=1 data")
-        #expect(try await host.succeed("test").text.contains("Cannot set 'none.x'"))
+        await host.fail("test", with: "Cannot set 'none.x'")
+        #expect(
+            try await host.succeed("test --override attributes-lost:main").text.contains("accepted attributes-lost")
+        )
     }
 
     @Test func lostSetgidFailsTheDrill() async throws {

@@ -138,10 +138,10 @@ struct FileTests {
         try await host.sh("mkdir bin")
         _ = try host.scratch.script(
             "bin/sync",
-            "[ ! -e \(host.scratch.path)/data.restoring-main@_test/value ] || kill -KILL $AGENT"
+            "[ ! -e \(host.scratch.path)/data.holdfast-main@_test/restoring/value ] || kill -KILL $AGENT"
         )
         _ = await host.attempt("test", ["PATH": "\(host.scratch.path)/bin:/usr/bin:/bin"])
-        #expect(try host.copies.contains("data.kept-main@_test"))
+        #expect(try await host.sh("ls data.holdfast-main@_test").contains("kept"))
         try await host.succeed("test")
         #expect(try host.copies == [] && host.scratch.text("data/value") == "new\n")
     }

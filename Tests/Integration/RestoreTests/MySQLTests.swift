@@ -27,13 +27,16 @@ struct MySQLTests {
             let columns = (1...70).map { "c\($0) varchar(40)" }.joined(separator: ", ")
             try await sql("SET innodb_strict_mode = OFF; CREATE TABLE wide (\(columns)) CHARSET utf8mb4", on: host)
             try await host.succeed("take --init")
-            let drill = try await host.succeed("test")
+            await host.fail("test", with: "values-altered:shop.prices.net")
+            let accepting = "--override rows-omitted:shop.carts,values-altered:shop.*"
+            let drill = try await host.succeed("test \(accepting)")
             #expect(drill["summary"]?.contains("shop.carts") == true)
             for name in ["prices.net", "days.day", "moods.icon"] { #expect(drill.text.contains("shop.\(name)")) }
             try await sql("UPDATE kept SET value = 'bad'; CREATE USER late@localhost", on: host)
             await host.fail("restore --copy a", with: "lacks the account late@localhost")
             try await sql("DROP USER late@localhost; DROP EVENT expire", on: host)
-            try await host.succeed("restore --copy a")
+            await host.fail("restore --copy a", with: "rows-omitted:shop.carts")
+            try await host.succeed("restore --copy a \(accepting)")
 
             try host.configure(withLogin)
             try await host.sh("(echo '[client]'; echo user=unknown) > login")
@@ -117,7 +120,9 @@ struct MySQLTests {
             await host.fail("test", with: "shop.moods.icon has lost its values")
             try await sql("ALTER TABLE moods MODIFY icon varchar(9)", on: host)
             try await host.sh(dump)
-            try await host.succeed(#"test --query "SELECT hex(icon) = 'F09F988E' FROM shop.moods""#)
+            try await host.succeed(
+                #"test --override values-altered:shop.moods.answer --query "SELECT hex(icon) = 'F09F988E' FROM shop.moods""#
+            )
         }
     }
 
@@ -142,7 +147,7 @@ struct MySQLTests {
             )
             try await host.sh("mysqldump --no-defaults --socket=$PWD/socket --all-databases --events > backups/all.sql")
             let drill = try await host.succeed(
-                #"test --query "SELECT hour(local) = 9 FROM app.ads WHERE MATCH (title) AGAINST ('TV')""#
+                #"test --override 'setting-differs:*' --query "SELECT hour(local) = 9 FROM app.ads WHERE MATCH (title) AGAINST ('TV')""#
             )
             #expect(drill.text.contains("the restored tables are not encrypted"))
             #expect(drill.text.contains("BLACKHOLE tables are restored as InnoDB"))

@@ -52,11 +52,13 @@ struct SuspectCopyTests {
         }
     }
 
-    @Test func drillAcceptsASmallerBackupOnceProductionHasShrunk() async throws {
+    @Test func onlyAnOperatorAcceptsThatProductionHasShrunk() async throws {
         try await withHost { host throws in
             try await host.sh("rm -r data/cache data/large; \(TestedSource.tar.backUp(day: 3))")
             await host.fail("restore --to 3.tar.gz", with: "those before it")
-            try await host.succeed("test")
+            await host.fail("test", with: "--override data-shrunk:main")
+            await host.fail("restore --to 3.tar.gz", with: "those before it")
+            try await host.succeed("test --override data-shrunk:main")
             #expect(try await host.succeed("restore")["backup"] == "3.tar.gz")
         }
     }

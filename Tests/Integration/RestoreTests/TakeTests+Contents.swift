@@ -36,10 +36,11 @@ extension TakeTests {
         try configure("")
         try await host.sh(#"ln -s "$(printf 'a\377')" data/latin; ln -s "$(printf '\303\244')" data/unicode"#)
         _ = try await take("--init")
-        let copy = try #require(try await host.succeed("restore")["connection"])
+        let accepting = "--override values-altered:main"
+        let copy = try #require(try await host.succeed("restore \(accepting)")["connection"])
         let targets = try await host.sh("readlink data/latin \(copy)/latin | uniq | wc -l")
-        let summary = try #require(try await host.succeed("test")["summary"])
-        #expect(summary.contains("corrupted the symbolic links latin:") == (targets == "2"))
+        let summary = try #require(try await host.succeed("test \(accepting)")["summary"])
+        #expect(summary.contains("corrupted the symbolic links latin") == (targets == "2"))
     }
 
     @Test func lostMountFailsTheCheckAndExpiresNothing() async throws {

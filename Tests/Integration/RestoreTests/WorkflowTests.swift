@@ -138,7 +138,7 @@ struct WorkflowTests {
             await host.fail("discard", step, with: "is damaged")
             try await host.sh("rm -r state")
             await host.fail("restore", step, with: "holds data from an earlier switch")
-            #expect(try await host.sh("cat data.kept-*/value") == "original")
+            #expect(try await host.sh("cat data.holdfast-*/kept/value") == "original")
         }
     }
 

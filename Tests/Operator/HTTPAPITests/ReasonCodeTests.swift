@@ -19,6 +19,25 @@ struct ReasonCodeTests {
         try guide.check(table: ["code", "meaning"], rows, in: "reference/reason-codes.md")
     }
 
+    @Test func guideListsEveryFindingAndWhatItBlocks() throws {
+        let (guide, page) = (Golden(in: "deploy/guide"), "reference/findings.md")
+        let effects: [(RecoveryOperation, String, blocked: String)] = [
+            (.ready, "`holdfast ready`", "fails"), (.drill, "drill", "fails"),
+            (.plannedMove, "planned move", "refused"),
+            (.restore, "restore", "refused"), (.failover, "failover", "held"),
+        ]
+        let table = try Consequence.allCases.map { consequence in
+            ["`\(consequence.rawValue)`", try #require(DocComments.text(at: "Consequence/\(consequence.rawValue)"))]
+                + effects.map { consequence.blocks($0.0) ? "**\($0.blocked)**" : "goes on" }
+        }
+        try guide.check(table: ["consequence", "meaning"] + effects.map(\.1), table, in: page)
+        let codes = try RecoveryFinding.Code.allCases.map { code in
+            let meaning = try #require(DocComments.text(at: "RecoveryFinding.Code/\(code.rawValue)"))
+            return ["`\(code.rawValue)`", "`\(code.consequence.rawValue)`", meaning]
+        }
+        try guide.check(table: ["code", "consequence", "meaning"], codes, in: page)
+    }
+
     @Test(
         arguments: [("", nil), (#""code":"frozen","#, .frozen), (#""code":"from-2030","#, .other)]
             as [(String, ReasonCode?)]

@@ -258,7 +258,7 @@ struct ExecutionReportTests {
         #expect(try await history.holdfast(["executions"]).output.contains(word.lowercased()))
         let run = try await history.holdfast(["executions", "follow", "shop-1"])
         for start in ["shop-1 \(word.lowercased()) ", "RTO ", "RPO "] { #expect(run.output.contains("\n" + start)) }
-        #expect(run.code == (status == "refuted" ? 1 : 0))
+        #expect(run.code == (status == "confirmed" ? 0 : 1))
     }
 
     @Test func aRecoveryThatMissedAnObjectiveNeitherSucceededNorFailed() async throws {

@@ -25,7 +25,7 @@ FOR_REWINDING = """pg_ls_dir(text, boolean, boolean), pg_stat_file(text, boolean
 ROLES = """
 CREATE ROLE holdfast LOGIN PASSWORD {password} IN ROLE pg_monitor;
 GRANT EXECUTE ON FUNCTION pg_promote(boolean, integer), pg_hba_file_rules(), pg_show_all_file_settings() TO holdfast;
-CREATE ROLE rejoin LOGIN REPLICATION PASSWORD {password} IN ROLE pg_checkpoint, pg_read_all_stats;
+CREATE ROLE rejoin LOGIN REPLICATION PASSWORD {password} IN ROLE pg_checkpoint, pg_read_all_stats, pg_read_all_settings;
 GRANT EXECUTE ON FUNCTION {for_rewinding} TO rejoin;
 """
 #: The database of database_shop.py, and its rule for pg_hba.conf.

@@ -60,8 +60,8 @@ struct AdminRequests: Layer {
         case .abort, .retry, .skip: recovery.control(command, for: request, by: name)
         case .answer(let question, let isApproved, let reason, let inputs):
             recovery.decide(question, isApproved: isApproved, reason: reason, inputs: inputs, for: request, by: name)
-        case .drill(let drill, let application, let reason):
-            recovery.drill(drill, of: application, reason: reason, for: request, by: name)
+        case .drill(let drill, let application, let reason, let accepted):
+            recovery.drill(drill, of: application, reason: reason, accepting: accepted ?? [], for: request, by: name)
         case .runWithOptions(let run): recovery.run(run, for: request, by: name)
         case .undo(let execution, let reason, let dryRun, let loss):
             let order = Attribution(by: name, reason: reason, acceptedLoss: loss)

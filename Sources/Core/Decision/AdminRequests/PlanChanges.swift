@@ -13,6 +13,7 @@ extension ApplicationState {
             ("scenarios", plan.scenarios == new.scenarios), ("drills", plan.drills == new.drills),
             ("communications", plan.communications == new.communications), ("reviews", plan.reviews == new.reviews),
             ("owner", plan.owner == new.owner), ("watch_only", plan.isWatchOnly == new.isWatchOnly),
+            ("accept", plan.accepted == new.accepted),
         ]
         let changed = isSame.filter { !$0.1 }.map(\.0).joined(separator: ", ")
         return changed.isEmpty ? "it is the same as version \(planVersion)" : "it changes: \(changed)"

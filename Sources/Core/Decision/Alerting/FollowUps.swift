@@ -48,6 +48,27 @@ extension Alerting {
         ]
     }
 
+    /// A failover is not held by findings, so each harmful one becomes an action item, of which operators are reminded
+    /// until they mark it as done.
+    ///
+    /// - Returns: a line for each.
+    mutating func promiseRepairs(after move: ExecutionHeader) -> [String] {
+        var lines: [String] = []
+        for finding in move.findings ?? [] where finding.blocks(.plannedMove) {
+            let action = PromisedAction(
+                id: cluster.nextAction,
+                text: "check what \(move.id) has left: \(finding.text)",
+                owner: "the team",
+                due: now.wall + .day,
+                application: move.application,
+                incident: move.incident
+            )
+            record(.followUp(.promised(action, by: ActionState.automaticAuthor)))
+            lines.append("\(finding.text) (\(action.id))")
+        }
+        return lines
+    }
+
     /// A reminder, sent when it is due and then weekly.
     struct Reminder {
         var followUp: FollowUp

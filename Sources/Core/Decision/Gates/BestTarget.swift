@@ -44,8 +44,10 @@ extension GateEvaluator {
     /// The target of a requested move, and all its denials.
     func judge(_ intent: Intent, _ state: ApplicationState) -> (target: RegionID?, denials: [Denial]) {
         let (target, denials) = bestTarget(for: intent)
+        let findings: [Denial] = target.map { findingDenials(of: intent.cause, to: $0, state) } ?? []
         return (
-            target, denials + runbookDenials(intent.cause, state, to: target) + drillDenial(to: intent.cause, state)
+            target,
+            denials + runbookDenials(intent.cause, state, to: target) + findings + drillDenial(to: intent.cause, state)
         )
     }
 

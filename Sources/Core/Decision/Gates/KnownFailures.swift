@@ -2,20 +2,11 @@ import Domain
 import OperatorAPI
 import Runbook
 
-// Evidence that a recovery would go wrong. It fails `holdfast ready` at every level, but closes no gate: in an outage, a
+// Evidence that a recovery would go wrong. It fails `holdfast ready` at every level, but holds no failover: in an outage, a
 // doubtful recovery is better than none.
 extension GateEvaluator {
     func knownFailures(_ state: ApplicationState) -> [FoundObstacle] {
-        failedDrills(state) + misconfiguredStandbys(state) + inaccessibleStandbys(state) + stoppedReplication(state)
-    }
-
-    func unverifiedDrills(_ state: ApplicationState) -> [String] {
-        state.plan.drills.compactMap { drill in
-            guard let verdict = state.drills[drill.id]?.lastJudged?.end?.verdict, verdict.status == .notChecked else {
-                return nil
-            }
-            return "the last drill \(drill.id) was not verified: \(verdict.evidence)"
-        }
+        failedDrills(state) + findingObstacles(state) + inaccessibleStandbys(state) + stoppedReplication(state)
     }
 
     private func failedDrills(_ state: ApplicationState) -> [FoundObstacle] {
@@ -80,17 +71,6 @@ extension GateEvaluator {
                 .init(reason, code: .targetNotCatchingUp, remedy: remedy),
                 regions: [region]
             )
-        }
-    }
-
-    /// A failover may choose any of them.
-    private func misconfiguredStandbys(_ state: ApplicationState) -> [FoundObstacle] {
-        state.plan.targets(from: state.assignment.region).flatMap { region -> [FoundObstacle] in
-            let samples: [Observation] = monitoring.results(about: region, of: state.plan) { $0.measures != nil }
-                .map(\.report.latest).filter { $0.figure(.misconfigured) == 1 }
-            return samples.map { $0.notes?.first ?? "the database in \(region) is misconfigured" }.unique.map {
-                FoundObstacle(.runbook, .init($0, code: .serverMisconfigured), regions: [region])
-            }
         }
     }
 }

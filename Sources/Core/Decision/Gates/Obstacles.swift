@@ -15,6 +15,7 @@ struct FoundObstacle: Hashable {
         case controllers
         case lastGrant
         case shortfall
+        case finding(Consequence)
 
         /// It stays until an operator changes something, and nothing else pages about it.
         var isLasting: Bool {
@@ -22,6 +23,8 @@ struct FoundObstacle: Hashable {
             // The exposure, the store and shortfalls have pages of their own. A hand-over grant expires.
             case .gate(.dataLoss), .store, .shortfall, .lastGrant: false
             case .gate(.restored), .gate(.freeze), .gate(.otherExecution): false
+            // With the others, a failover would still bring the application back.
+            case .finding(let consequence): consequence == .failedRecovery
             case .gate(.plan), .gate(.mode), .gate(.coolDown), .gate(.simultaneousFailovers), .gate(.targetHealth),
                 .gate(.targetHealthier), .gate(.readiness), .gate(.fencing), .adoption, .unfinishedMove, .votes,
                 .runbook, .fence,
@@ -35,7 +38,7 @@ struct FoundObstacle: Hashable {
             switch self {
             case .gate(.targetHealth), .gate(.targetHealthier), .gate(.dataLoss), .gate(.readiness), .gate(.fencing),
                 .votes, .runbook,
-                .fence, .lastGrant:
+                .fence, .lastGrant, .finding:
                 true
             case .gate(.restored), .gate(.freeze), .gate(.plan), .gate(.mode), .gate(.coolDown), .gate(.otherExecution),
                 .gate(.simultaneousFailovers), .adoption, .unfinishedMove, .store, .controllers, .shortfall:

@@ -1,21 +1,25 @@
 import Domain
 
-// Point-in-time recovery ends with a move to a server that archives no WAL. That stops no move, so operators are warned.
+// Point-in-time recovery ends with a move to a server that archives no WAL.
 extension Monitoring {
-    /// Where the active region has stopped archiving WAL, and where the target would not go on with it.
-    func archivingWarnings(of state: ApplicationState, movingTo target: RegionID?) -> [String] {
+    /// Databases whose standby in the target would not go on archiving.
+    func archivingStops(of state: ApplicationState, movingTo target: RegionID) -> [RecoveryFinding] {
         let active = state.assignment.region
-        let atTarget = state.plan.gauges(of: .replicationLag).compactMap { check -> String? in
-            guard let target, let own = archiving(by: check, in: active, state), own.isWanted,
+        return state.plan.gauges(of: .replicationLag).compactMap { check in
+            guard archiving(by: check, in: active, state)?.isWanted == true,
                 let defect = archiving(by: check, in: target, state)?.defect
             else { return nil }
-            return "\(check.databaseText) archives WAL in \(active), but would not in \(target): \(defect)"
+            return RecoveryFinding(
+                .archivingStops,
+                check.databaseSubject,
+                "\(check.databaseText) archives WAL in \(active), but would not in \(target): \(defect)",
+                remedy: "configure archiving there as in \(active)"
+            )
         }
-        return archivingLapses(of: state) + atTarget
     }
 
     /// Databases of the active region that archive no WAL, although they are set up to or their predecessors did.
-    func archivingLapses(of state: ApplicationState) -> [String] {
+    func archivingLapses(of state: ApplicationState) -> [RecoveryFinding] {
         let active = state.assignment.region
         return state.plan.gauges(of: .replicationLag).compactMap { check in
             guard let own = archiving(by: check, in: active, state), let defect = own.defect else { return nil }
@@ -24,8 +28,12 @@ extension Monitoring {
                 archiving(by: check, in: region, state)?.isWanted == true || archivedLately(gauge, in: region)
             }
             guard own.isWanted || isElsewhere else { return nil }
-            return
-                "\(check.databaseText) archives no WAL in \(active), where \(state.plan.application) is active: \(defect)"
+            return RecoveryFinding(
+                .archivingLapsed,
+                check.databaseSubject,
+                "\(check.databaseText) archives no WAL in \(active), where \(state.plan.application) is active: \(defect)",
+                remedy: "repair archiving, and take a new base backup"
+            )
         }
     }
 
@@ -61,5 +69,6 @@ extension WALArchiving {
 }
 
 extension CheckDefinition {
+    var databaseSubject: String { with["database"]?.scalarText ?? id.rawValue }
     var databaseText: String { with["database"]?.scalarText.map { "database \($0)" } ?? "the database of \(id)" }
 }

@@ -59,13 +59,7 @@ extension Recovery {
             )
             let standby: Observation? = sample(of: check, with: .received, in: target, state, since: probe.beganAt)
             probe.baselines[check.id] = probe.baselines[check.id] ?? source?.logPosition(.end)
-            if let misconfigured = [source, standby].compactMap(\.self).first(where: { $0.figure(.misconfigured) == 1 })
-            {
-                // Agents take some seconds to see a repair.
-                guard isOverdue else { continue }
-                let reason: String = "\(misconfigured.notes?.first ?? misconfigured.summary); nothing was fenced"
-                denials.append(Denial(.readiness, reason, code: .serverMisconfigured))
-            } else if let baseline = probe.baselines[check.id], let source, let standby,
+            if let baseline = probe.baselines[check.id], let source, let standby,
                 standby.hasReceived(beyond: baseline, from: source, acceptingNoWrites: isOverdue)
             {
                 // A promotion first replays all WAL, while clients wait.
@@ -107,25 +101,12 @@ extension Recovery {
         return probeCatchUp(of: target, for: intent, owner: .application(intent.application)).map { (target, $0) }
     }
 
-    /// What `holdfast ready` notes about checks that are too slow for the probe, and about servers that it would refuse.
+    /// What `holdfast ready` notes about checks that are too slow for the probe.
     func catchUpNotes(of state: ApplicationState) -> [String] {
-        state.plan.scenarios.filter(\.waitsForLastWrite).flatMap { checksWithTestWrites(of: $0, state) }.unique
-            .flatMap { catchUpNotes(on: $0, state) }
-    }
-
-    private func catchUpNotes(on check: CheckDefinition, _ state: ApplicationState) -> [String] {
-        guard check.every <= CatchUpProbe.maxInterval else {
-            return [
-                "a planned move cannot test replication first: set checks.\(check.id).every to \(CatchUpProbe.maxInterval.text) or less"
-            ]
-        }
-        guard !settings.isStandalone else { return [] }
-        let active: RegionID = state.assignment.region
-        return ([active] + state.plan.targets(from: active)).compactMap { region -> String? in
-            guard sample(of: check, with: .misconfigured, in: region, state, since: .boot) != nil else { return nil }
-            let move: String = region == active ? "a switchover" : "a switchover to \(region)"
-            return "\(move) is refused until the configuration of \(check.databaseText) in \(region) is repaired"
-        }
+        let limit: Duration = CatchUpProbe.maxInterval
+        return state.plan.scenarios.filter(\.waitsForLastWrite).flatMap { checksWithTestWrites(of: $0, state) }.unique
+            .filter { $0.every > limit }
+            .map { "a planned move cannot test replication first: set checks.\($0.id).every to \(limit.text) or less" }
     }
 
     /// A preflight that has not ended by the timeout denies nothing: it waits for a secondary, which holds no move.

@@ -58,6 +58,7 @@ extension Recovery {
         _ id: DrillID,
         of application: ApplicationID,
         reason: String,
+        accepting accepted: [FindingPattern],
         for request: RequestNumber,
         by name: OperatorName
     ) {
@@ -74,10 +75,13 @@ extension Recovery {
             return answer(request, .refused, "a drill runs only while all is well with \(application): \(reasons)")
         }
         guard state.plan.movingScenario(of: id) == nil else {
+            guard accepted.isEmpty else {
+                return answer(request, .usage, "the drill \(id) moves \(application): accept its findings in the plan")
+            }
             let operatorRequest = MoveRequest(kind: .switchover, application: application, target: nil, reason: reason)
             return move(operatorRequest, of: id, for: request, by: name)
         }
-        let operatorRequest = Attribution(by: name, reason: reason)
+        let operatorRequest = Attribution(by: name, reason: reason, overrides: accepted.map(GateOverride.finding))
         guard let begun = begin(drill, of: state, order: operatorRequest), let execution = cluster.executions[begun]
         else {
             return answer(request, .refused, "the plan does not have the scenario \(drill.scenario)")
@@ -109,12 +113,12 @@ extension Recovery {
         }
     }
 
-    /// Pages about a drill that failed. Any other resolves the incident: a missing verification is no emergency.
+    /// Pages about a drill that failed. A missing verification is no emergency, but resolves nothing either.
     mutating func report(_ verdict: Claim, on drill: DrillID, endedBy execution: ExecutionHeader) {
         let subject: IncidentSubject = .drill(drill, execution.application)
         switch verdict.status {
         case .confirmed: settle(subject, "\(execution.id) has passed")
-        case .notChecked: settle(subject, "\(execution.id) has completed, but was not verified")
+        case .notChecked: break
         case .refuted:
             let title: String = "\(execution.application): drill \(drill) failed (\(execution.id))"
             raise(subject, title, details: [verdict.evidence] + rest(ofDrillAfter: execution))

@@ -65,6 +65,7 @@ extension Recovery {
     ) -> Bool {
         do throws(InvalidInputs) {
             let inputs: [ScenarioInput] = inputs ?? []
+            try inputs.requireNoPassword(in: given ?? [:])
             _ = try isDryRun ? inputs.publicValues(from: given ?? [:]) : inputs.values(from: given ?? [:])
             return true
         } catch {

@@ -25,6 +25,7 @@ extension Recovery {
         lossBound: Duration? = nil,
         lastHealthy: Timestamp? = nil,
         overrides: [GateOverride]? = nil,
+        findings: [RecoveryFinding] = [],
         isRestoreOnly: Bool = false
     ) -> ExecutionID? {
         if kind != .drill { endDrill(of: application, because: "\(scenario.id) has to run for real") }
@@ -61,6 +62,7 @@ extension Recovery {
         )
         header.runbook = gates.pinningRecoveryPoints(occasion, state)
         header.lossBound = lossBound
+        header.findings = findings.isEmpty ? nil : findings
         // An execution that finishes a move counts from the same time as the first one.
         let first: Execution? = header.isMove && preparing == nil ? cluster.presentMove(of: state) : nil
         header.lastHealthy = lastHealthy ?? first?.state.header.lastHealthy
@@ -166,20 +168,23 @@ extension Recovery {
         if header.kind == .drill, let drill = header.drill { return conclude(drill, ending, of: execution) }
         if header.preparing != nil { return conclude(preparation: execution, ending) }
         if header.isRestoreOnly { return settle(.execution(header.id, header.application), "\(header.id) has ended") }
+        let repairs: [String] = promiseRepairs(after: header)
         switch ending {
         case .succeeded, .succeededWithFailures:
             for alike in executions(alike: header) {
                 settle(.execution(alike, header.application), "\(execution.id) has ended")
             }
             let (isWhole, summary) = (ending == .succeeded, promisePostMortem(after: header))
-            let lapses = header.isMove ? cluster.applications[header.application].map(monitoring.archivingLapses) : nil
+            let archiving: [RecoveryFinding]? =
+                header.isMove ? cluster.applications[header.application].map(monitoring.archivingLapses) : nil
+            let lapses: [String] = (archiving ?? []).map(\.evidence) + repairs
             let isRefuted: Bool = cluster.executions[header.id]?.judgement?.verification.status == .refuted
             let result: String =
                 isRefuted ? "but its verification did not pass" : isWhole ? "succeeded" : "but some steps failed"
             notifyAbout(
                 header,
                 "\(header.application) runs in \(header.target) (\(execution.id), \(result))",
-                details: (isWhole ? [] : [execution.state.endingReason]) + (lapses ?? []) + rest(ofDrillAfter: header)
+                details: (isWhole ? [] : [execution.state.endingReason]) + lapses + rest(ofDrillAfter: header)
                     + summary
             )
             reportDrill(after: header)
@@ -193,7 +198,7 @@ extension Recovery {
             raise(
                 .execution(execution.id, header.application),
                 header.headline("\(execution.id) \(outcome)"),
-                details: [execution.state.endingReason] + left(by: header) + rest(ofDrillAfter: header)
+                details: [execution.state.endingReason] + left(by: header) + repairs + rest(ofDrillAfter: header)
             )
         }
     }

@@ -146,10 +146,26 @@ extension Recovery {
             hook: hook,
             parameters: request.hookEnvironment(
                 startedAt: cluster.executions[request.key.execution]?.state.startedAt
-            ).merging(gates.promotionLimit(of: request)?.hookParameters ?? [:]) { $1 },
+            ).merging(gates.promotionLimit(of: request)?.hookParameters ?? findingParameters(for: request)) { $1 },
             timeout: request.timeout,
             ledger: request.ledger
         )
+    }
+
+    /// The agent judges a restored copy. The current plan counts, so that a retry sees what an operator has added.
+    private func findingParameters(for request: StepRequest) -> [String: String] {
+        guard request.action.backupAction == .test || request.action.backupAction == .restore,
+            let header = cluster.executions[request.key.execution]?.state.header
+        else { return [:] }
+        let overrides: [GateOverride] = (header.order ?? header.preparing?.operatorRequest)?.overrides ?? []
+        let patterns: [FindingPattern] =
+            (cluster.applications[request.application]?.plan.accepted ?? []) + overrides.acceptedFindings
+        var parameters: [String: String] = [:]
+        if !patterns.isEmpty {
+            parameters[BackupAction.acceptedFindings] = patterns.map(\.rawValue).joined(separator: ",")
+        }
+        if header.preparing?.isPlanned == true { parameters[BackupAction.preparesMove] = "true" }
+        return parameters
     }
 }
 

@@ -67,7 +67,9 @@ extension Recovery {
         let warnings =
             warnings(ofNeedless: moveRequest, state) + warnings(ofObstaclesTo: intent.cause, state, to: chosen)
         view.warnings = warnings.isEmpty ? nil : warnings
-        let needless = warnings.map { "; \($0)" }.joined()
+        let findings: [RecoveryFinding] = gates.findings(ofMoveTo: chosen, state, overrides: moveRequest.overrides)
+        view.findings = findings.isEmpty ? nil : findings
+        let needless = (warnings + findings.map(\.text)).map { "; \($0)" }.joined()
         if moveRequest.dryRun {
             return answer(
                 request,
@@ -135,8 +137,7 @@ extension Recovery {
             cause.permitsRollback ? gates.rollback(to: target, state).map { ["it is a rollback: \($0.risk)"] } : nil
         let skipped: [String] = gates.announceRestores(ofMove: cause, to: target, state).flatMap(\.view.warnings)
         let losses: [String] = (risk ?? []) + ahead + skipped
-        return losses + found.map(\.view.summary)
-            + monitoring.archivingWarnings(of: state, movingTo: target) + monitoring.dnsWarnings(of: state)
+        return losses + found.map(\.view.summary) + monitoring.dnsWarnings(of: state)
     }
 
     /// Begins a move that nothing denies: with what can be prepared, or else with the proposal.

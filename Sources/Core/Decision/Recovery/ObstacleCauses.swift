@@ -23,7 +23,8 @@ extension DependencyGraph {
             case .store: ids(of: .etcdMember, .store)
             case .controllers: ids(of: .controller, in: regions)
             case .shortfall: ids(of: .dns) + ids(of: .controller).filter { self[$0]?.state == .degraded }
-            case .adoption, .unfinishedMove, .lastGrant, .gate(.restored), .gate(.freeze), .gate(.plan), .gate(.mode),
+            case .adoption, .unfinishedMove, .lastGrant, .finding, .gate(.restored), .gate(.freeze), .gate(.plan),
+                .gate(.mode),
                 .gate(.coolDown),
                 .gate(.otherExecution), .gate(.simultaneousFailovers), .gate(.targetHealthier):
                 []
@@ -37,7 +38,7 @@ extension Recovery {
     func explainedReadiness(of state: ApplicationState) -> ReadinessView {
         var view: ReadinessView = readiness(of: state)
         let reasons: [String] = view.obstacles.map(\.reason)
-        view.notes = view.notes.filter { !reasons.contains($0) } + gates.unverifiedDrills(state)
+        view.notes = view.notes.filter { !reasons.contains($0) } + gates.acceptedFindings(state)
         guard view.doubt == nil else { return view }
         let graph: DependencyGraph = alerting.diagnosis.graph(of: state)
         view.obstacles = causes(of: view.obstacles, in: graph, state).map { obstacle, causes in

@@ -133,6 +133,9 @@ extension Recovery {
         else { return }
         let isLossless: Bool = overdueMove(undoneBy: proposal) != nil
         let loss = gates.loss(in: proposal.target, state, by: scenario)
+        let overrides: [GateOverride] = proposal.cause.operatorRequest?.overrides ?? []
+        let findings: [RecoveryFinding] =
+            isLossless ? [] : gates.findings(ofMoveTo: proposal.target, state, overrides: overrides)
         var passedOver: [PreparedStep]?
         if isLossless || proposal.cause.permitsRollback && gates.rollback(to: proposal.target, state) != nil {
             (scenario, passedOver) = scenario.rollingBack(from: proposal.source, isLossless: isLossless, at: now.wall)
@@ -160,7 +163,8 @@ extension Recovery {
             inputs: proposal.cause.operatorRequest?.inputs,
             lossBound: isLossless ? .zero : loss?.loss,
             lastHealthy: lastHealthy,
-            overrides: proposal.cause.operatorRequest?.overrides
+            overrides: overrides,
+            findings: findings
         )
     }
 

@@ -62,6 +62,8 @@ struct Recovery: Layer {
     }
     mutating func dispatch(alerting event: Alerting.Event) { alerting.handle(event) }
 
+    mutating func promiseRepairs(after move: ExecutionHeader) -> [String] { alerting.promiseRepairs(after: move) }
+
     mutating func promisePostMortem(after recovery: ExecutionHeader) -> [String] {
         alerting.promisePostMortem(after: recovery)
     }

@@ -70,7 +70,7 @@ extension Recovery {
             obstacles: found.unique,
             doubt: nil,
             notes: failingChecks(state) + dueDrills + state.rehearsalNotes
-                + monitoring.protectionNotes(of: state, movingTo: target) + gates.hookWarnings(of: state),
+                + monitoring.checkNotes(of: state) + gates.hookWarnings(of: state),
             since: nil
         )
         view.isSingleSite = plan.scenarios.contains(where: \.movesRegion) ? nil : true

@@ -47,7 +47,7 @@ extension Recovery {
             switch command {
             case .move(let request): request.application
             case .runWithOptions(let request): request.application
-            case .drill(_, let application, _), .adoptDNS(let application, _, _, _),
+            case .drill(_, let application, _, _), .adoptDNS(let application, _, _, _),
                 .fallBackDNS(let application, _, _, _):
                 application
             case .undo(let execution, _, _, _): cluster.executions[execution]?.state.header.application

@@ -19,6 +19,10 @@ package enum BackupAction: String, Hashable, Sendable, CaseIterable {
     package static let base: String = "base"
     /// The flag with which a suspect backup causes only a warning. The controller sets it.
     package static let acceptSuspect: String = "accept_suspect"
+    /// The parameter with the accepted findings, separated by commas. The controller sets it.
+    package static let acceptedFindings: String = "accepted_findings"
+    /// The flag of a step that runs before a planned move fences its source. The controller sets it.
+    package static let preparesMove: String = "prepares_move"
     /// The flag with which a restore or test fails if a switch would. The controller sets it.
     package static let precedesSwitch: String = "precedes_switch"
     /// The parameter with the name of the restored copy.

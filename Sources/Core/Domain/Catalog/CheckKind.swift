@@ -312,7 +312,11 @@ extension ParameterDescription {
             .file,
             "an AWS credentials file; default: the environment, ~/.aws, or the host's role"
         ),
-        .optional("profile", .text, "the profile in `credentials_file`, ignored without it; default: `default`"),
+        .optional(
+            "profile",
+            .text,
+            "the profile in `credentials_file`, or, for a check without one, in ~/.aws; default: `default`"
+        ),
         .optional("endpoint", .url, "a custom endpoint URL for the AWS service"),
     ]
 
@@ -322,7 +326,11 @@ extension ParameterDescription {
         .optional("contains", .text, "text that the response body must contain"),
         .credentialsFile,
         .optional("trust_file", .file, "the CA certificates to trust; default: the system's"),
-        .optional("certificate_days_left", .number(0...3650), "checks only: warns if the certificate expires sooner"),
+        .optional(
+            "certificate_days_left",
+            .number(0...3650),
+            "if the certificate expires sooner, a check warns and a drill fails"
+        ),
     ]
 
     static let credentialsFile = optional(

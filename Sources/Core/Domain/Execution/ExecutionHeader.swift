@@ -42,6 +42,8 @@ package struct ExecutionHeader: Hashable, Codable, Sendable {
     /// For a move that no verdict preceded, when its source was last known to serve, if that was well before the
     /// request; otherwise `nil`.
     package var lastHealthy: Timestamp?
+    /// For a move, what was known against it at its commit; `nil` for nothing.
+    package var findings: [RecoveryFinding]?
 
     package init(
         id: ExecutionID,

@@ -90,7 +90,7 @@ package struct Attribution: Hashable, Codable, Sendable {
     package var drill: DrillID?
     /// The largest data loss that is accepted.
     package var acceptedLoss: Duration?
-    /// Gates that are overridden by name.
+    /// The gates and findings that are overridden by name.
     package var overrides: [GateOverride]
     /// The values given for the scenario's inputs; `nil` for none.
     package var inputs: [String: String]?
@@ -125,21 +125,6 @@ package struct StandaloneMove: Hashable, Codable, Sendable {
     package var stoppedRegion: RegionID?
 
     package init(scenario: ScenarioID) { self.scenario = scenario }
-}
-
-/// Gates that a named operator may override for one failover. A loss is overridden by the accepted amount, or, if it is
-/// unknown, by accepting any loss.
-package enum GateOverride: String, Hashable, Codable, Sendable, CaseIterable {
-    case targetHealth = "target-health"
-    case readiness
-    case unknownLoss = "unknown-loss"
-    /// The target's database was a primary itself: what the source wrote is not there. If the source's database is
-    /// lost, a failover with this override is a rollback: the old primary accepts writes again.
-    case oldPrimary = "old-primary"
-    /// A backup or its restored copy is suspect, and is to be restored anyway.
-    case suspectBackup = "suspect-backup"
-    /// Sets of backups that are restored together are further apart in time than the scenario's `skew`.
-    case skew
 }
 
 /// A controller's promise that all its grants for an epoch have expired (safety contract, 3.1 rule 3).

@@ -98,6 +98,8 @@ package enum ReasonCode: String, Hashable, Codable, Sendable, CaseIterable {
     case coldBuildUnproven = "cold-build-unproven"
     /// The last run of a drill failed, or missed an objective.
     case drillFailed = "drill-failed"
+    /// A finding predicts harm, or shows a gap in protection. Findings have codes of their own.
+    case finding
     /// A DNS group has not been adopted.
     case dnsNotAdopted = "dns-not-adopted"
     /// An incident about a DNS group is open.

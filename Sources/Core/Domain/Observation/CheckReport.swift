@@ -19,6 +19,8 @@ package struct Observation: Hashable, Codable, Sendable {
     package var recoveryPoints: RecoveryPointList?
     /// Advice that `holdfast ready` shows, one line each. It affects no verdict and pages no one.
     package var notes: [String]?
+    /// What the check has found that would spoil a recovery; `nil` for nothing.
+    package var findings: [RecoveryFinding]?
 
     package init(outcome: Outcome, summary: String, took: Duration, figures: [String: Double] = [:]) {
         self.outcome = outcome

@@ -40,8 +40,6 @@ package enum ReplicationFigure: String, Sendable {
     case finalEnd = "log_final_bytes"
     /// 1 if the files of a server that does not answer show that it has not been promoted.
     case standby = "server_standby"
-    /// 1 if a server's configuration would turn a move into an outage. The observation's first note says why.
-    case misconfigured = "server_misconfigured"
 }
 
 /// Whether a server archives its WAL; for a standby, whether it would after a promotion.

@@ -27,6 +27,8 @@ package struct Plan: Hashable, Codable, Sendable {
     package var owner: String?
     /// Whether Holdfast only records what it would do; `nil` if unset, which means `false`.
     package var watchOnly: Bool?
+    /// The findings that block nothing; `nil` for none.
+    package var accepted: [FindingPattern]?
 
     /// Whether recoveries are only recorded, and never started (safety contract, 3.2).
     package var isWatchOnly: Bool { watchOnly == true }

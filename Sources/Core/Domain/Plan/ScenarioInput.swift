@@ -102,6 +102,15 @@ extension [ScenarioInput] {
         return values
     }
 
+    /// Inputs that are not secret are journalled, and appear in reports.
+    package func requireNoPassword(in given: [String: String]) throws(InvalidInputs) {
+        guard let name = withoutSecrets(given).filter(\.value.hasPassword).keys.min() else { return }
+        throw InvalidInputs(
+            message: "the input \(name) contains a password, which would be in the journal and the report: "
+                + "leave it out, or add secret: true to that input in the plan"
+        )
+    }
+
     package var secrets: [ScenarioInput] { filter { $0.isSecret == true } }
 
     /// The given values that may be stored and shown.
@@ -119,5 +128,12 @@ extension [ScenarioInput] {
         filter { $0.defaultValue == nil && $0.isSecret != true }.map {
             " --input \($0.id)=\(ScenarioInput.placeholder)"
         }.joined()
+    }
+}
+
+extension String {
+    /// As in a URL, or in the settings of a connection string.
+    fileprivate var hasPassword: Bool {
+        contains(#/://[^/@:\s]*:[^/\s]+@|(?i:password|pwd)\s*=\s*[^\s;&]/#)
     }
 }

@@ -68,9 +68,11 @@ package struct ObjectiveFigure: Hashable, Codable, Sendable {
 
 extension ExecutionView {
     /// Whether a command that has followed it exits with 0. A missed objective fails a drill, but not a real recovery,
-    /// which a script might then repeat.
+    /// which a script might then repeat. A drill that verified nothing has not passed.
     package var isSuccessful: Bool {
-        let claim: Claim? = drill == nil ? judgement?.verification : judgement?.verdict
-        return outcome?.isComplete == true && claim?.status != .refuted
+        guard outcome?.isComplete == true else { return false }
+        guard drill != nil else { return judgement?.verification.status != .refuted }
+        return judgement?.verdict.status != .refuted
+            && (source != target || judgement?.verification.status != .notChecked)
     }
 }

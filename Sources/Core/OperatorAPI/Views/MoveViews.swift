@@ -28,6 +28,8 @@ package struct MoveView: Hashable, Codable, Sendable {
     package var preparation: ExecutionID?
     /// Concerns that do not block the move; `nil` if there are none.
     package var warnings: [String]?
+    /// The findings that do not block the move, because it is a failover or they are accepted; `nil` for none.
+    package var findings: [RecoveryFinding]?
 
     package init(
         application: ApplicationID,
@@ -74,6 +76,14 @@ package struct ReadinessView: Hashable, Codable, Sendable {
         package private(set) var fix: Remedy?
         /// The DNS group that has to be adopted, if that is the obstacle.
         package var unadopted: DNSGroupID?
+        /// The finding, if that is the obstacle.
+        package var finding: RecoveryFinding?
+
+        package init(_ finding: RecoveryFinding) {
+            let remedy: Remedy = .manual("\(finding.remedy), or add \(finding.id) to the plan's accept list")
+            self.init(finding.evidence, code: finding.reasonCode, remedy: remedy)
+            self.finding = finding
+        }
 
         package init(_ reason: String, code: ReasonCode? = nil, remedy: Remedy? = nil, unadopted: DNSGroupID? = nil) {
             self.code = code

@@ -106,9 +106,18 @@ extension ExecutionState {
         else { return MeasuredSpan(sentences: texts) }
         let scope: [String] =
             restores.contains { $0.loss != nil }
-            ? ["The age of the oldest restored data at the start of the runbook."] : []
-        let later: [String] = header.runbook.switchesData ? ["Excludes writes to the original after that start."] : []
-        return MeasuredSpan(value: worst, sentences: scope + later + texts)
+            ? [
+                "The age of the oldest restored data at \(switchedAt == nil ? "the start of the runbook" : "the switch")."
+            ]
+            : []
+        return MeasuredSpan(value: worst, sentences: scope + texts)
+    }
+
+    /// When the last original was replaced in place. It may have taken writes until then, and those are lost too.
+    private var switchedAt: Timestamp? {
+        guard !header.isMove else { return nil }
+        return steps.filter { $0.step.action.backupAction == .switchOver && $0.forward.stage.view == .succeeded }
+            .compactMap(\.forward.since).max()
     }
 
     private func restored(by progress: StepProgress) -> Evidence? {
@@ -133,7 +142,7 @@ extension ExecutionState {
         }
         let deed: String =
             step.testsBackup ? "restored \(progress.outputs["backup"] ?? "a backup") to" : "reported data from"
-        return (max(start - point, .zero), "Step \(step.id) \(deed) \(point.toTheSecond).")
+        return (max((switchedAt ?? start) - point, .zero), "Step \(step.id) \(deed) \(point.toTheSecond).")
     }
 
     private var lossOfMove: Evidence? {

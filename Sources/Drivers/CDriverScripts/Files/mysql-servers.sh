@@ -253,52 +253,56 @@ is_whole_server() { grep -qxe --skip-grant-tables "$work/options"; }
 # A condition for the tables that a switch replaces.
 switched_tables() { if is_whole_server; then echo "table_schema NOT RLIKE $internal"; else echo "table_schema = $own"; fi; }
 
-# Prints a warning for each setting that the copy cannot inherit. A single database is loaded by production itself.
+# Prints a finding for each setting that the copy cannot inherit. A single database is loaded by production itself.
 missing_settings() {
     is_whole_server || return 0
     variables | while read -r variable value; do
         case $variable in
             innodb_encrypt_tables | aria_encrypt_tables)
-                problem="the restored tables are not encrypted; add the key plugin and $variable to $setting.server_options"
+                problem='the restored tables are not encrypted' remedy="add the key plugin and $variable to $setting.server_options"
                 [[ ${value^^} =~ ^(OFF|FALSE|0)$ || ! $(sql copy "SELECT @@$variable") =~ ^(OFF|0)$ ]] ;;
             innodb_ft_server_stopword_table | innodb_ft_user_stopword_table)
-                problem='the restored FULLTEXT indexes use the default stopwords; rebuild them after a switch'; [ -z "$value" ] ;;
-        esac || printf '=\t%s\n' "production sets $variable, but $problem"
+                problem='the restored FULLTEXT indexes use the default stopwords' remedy='rebuild them after a switch'; [ -z "$value" ] ;;
+        esac || printf '=\t%s\t%s\t%s\t%s\n' setting-differs "$variable" "production sets $variable, but $problem" "$remedy"
     done
 }
 
-# Prints a warning for each kind of data that a dump does not restore exactly.
+# Prints a finding (code, subject, evidence, remedy) for each table or column that a dump does not restore exactly.
 inexact_data() {
     local scope omitted engines
     scope=$(switched_tables)
-    local table="CONCAT(table_schema, '.', table_name)"
-    omitted="SELECT '=', CONCAT('dumps omit the rows of ', engine, ' tables, such as ', $table, '; back them up separately')
-        FROM information_schema.tables WHERE $scope AND engine IN ('FEDERATED', 'CONNECT', 'SPIDER', 'S3') ORDER BY 2 LIMIT 1"
+    local table="CONCAT(table_schema, '.', table_name)" column="CONCAT(table_schema, '.', table_name, '.', column_name)"
+    local first='ORDER BY 3 LIMIT 1000'
+    omitted="SELECT '=', 'rows-omitted', $table, CONCAT('dumps omit the rows of the ', engine, ' table ', $table), 'back it up separately'
+        FROM information_schema.tables WHERE $scope AND engine IN ('FEDERATED', 'CONNECT', 'SPIDER', 'S3') $first"
     missing_settings
-    [ ! -e "$work/no-time-zones" ] || printf '=\t%s\n' 'generated columns that use CONVERT_TZ may be NULL; install tzdata, and restore again'
+    [ ! -e "$work/no-time-zones" ] || printf '=\t%s\t%s\t%s\t%s\n' values-altered CONVERT_TZ \
+        'generated columns that use CONVERT_TZ may be NULL' 'install tzdata, and restore again'
     # The copy substitutes InnoDB for an engine whose plugin it lacks.
     if [ "$(state 2>&1)" = $'=\tup' ]; then
         engines=$(sql copy "SELECT GROUP_CONCAT(QUOTE(engine)) FROM information_schema.engines WHERE support <> 'NO'")
-        sql production "$omitted; SELECT DISTINCT '=',
-            CONCAT(engine, ' tables are restored as InnoDB; add --plugin-load-add for that engine to ', $(literal "$setting.server_options"))
+        sql production "$omitted; SELECT DISTINCT '=', 'setting-differs', engine, CONCAT(engine, ' tables are restored as InnoDB'),
+            CONCAT('add --plugin-load-add for that engine to ', $(literal "$setting.server_options"))
             FROM information_schema.tables WHERE $scope AND engine NOT IN ($engines)"
     else
         sql copy "$omitted"
     fi
     # The server prints a FLOAT without a declared scale with six significant digits, but stores about seven.
     # In a table's definition, it prints "?" for a character that utf8mb3 lacks.
-    sql copy "SELECT '=', CONCAT('MEMORY tables, such as ', $table, ', can lose their rows in a restore; InnoDB keeps them')
-            FROM information_schema.tables WHERE $scope AND engine = 'MEMORY' ORDER BY 2 LIMIT 1;
-        SELECT '=', CONCAT('dumps round FLOAT columns, such as ', $table, '.', column_name, ', to six digits; DOUBLE is exact')
-            FROM information_schema.columns WHERE $scope AND data_type = 'float' AND numeric_scale IS NULL ORDER BY 2 LIMIT 1;
-        SELECT '=', CONCAT('dumps lose ENUM, SET and default values with emoji, and ', $table, '.', column_name, ' may have some')
+    sql copy "SELECT '=', 'rows-omitted', $table, CONCAT('the MEMORY table ', $table, ' can lose its rows in a restore'), 'InnoDB keeps them'
+            FROM information_schema.tables WHERE $scope AND engine = 'MEMORY' $first;
+        SELECT '=', 'values-altered', $column, CONCAT('dumps round the FLOAT column ', $column, ' to six digits'), 'DOUBLE is exact'
+            FROM information_schema.columns WHERE $scope AND data_type = 'float' AND numeric_scale IS NULL $first;
+        SELECT '=', 'values-altered', $column, CONCAT('dumps lose ENUM, SET and default values with emoji, and ', $column, ' may have some'),
+                'use VARCHAR, without such a default'
             FROM information_schema.columns WHERE $scope
-                AND character_set_name IN ($wide_character_sets) AND CONCAT_WS('', column_type, column_default) LIKE '%?%' ORDER BY 2 LIMIT 1;
-        SELECT '=', CONCAT('generated columns that depend on the time zone, such as ', $table, '.', column_name, ', are recomputed in UTC')
+                AND character_set_name IN ($wide_character_sets) AND CONCAT_WS('', column_type, column_default) LIKE '%?%' $first;
+        SELECT DISTINCT '=', 'values-altered', $column, CONCAT('the generated column ', $column, ' is recomputed in UTC'),
+                'derive it from a DATETIME'
             FROM information_schema.columns LEFT JOIN (SELECT DISTINCT table_schema, table_name, column_name AS source
                 FROM information_schema.columns WHERE data_type = 'timestamp') t USING (table_schema, table_name)
             WHERE $scope AND generation_expression <> ''
-                AND (generation_expression RLIKE 'unix_?time' OR INSTR(generation_expression, $(quoted source))) ORDER BY 2 LIMIT 1"
+                AND (generation_expression RLIKE 'unix_?time' OR INSTR(generation_expression, $(quoted source))) $first"
 }
 
 # The client would print a failed statement, with its data.

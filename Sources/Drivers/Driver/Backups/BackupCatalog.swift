@@ -16,7 +16,7 @@ package struct BackupCatalog: Sendable {
     package enum Doubt: Hashable, Sendable {
         /// It is of another database or directory, so skipping it loses nothing.
         case foreign
-        /// It is much smaller than its predecessors. A drill clears it if production has shrunk too.
+        /// It is much smaller than its predecessors. A drill clears it if production has shrunk too, and an operator accepts that.
         case shrunken
         /// An earlier restore of it has failed. A drill tries again.
         case failedRestore

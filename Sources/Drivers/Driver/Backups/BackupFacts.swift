@@ -111,6 +111,7 @@ package struct BackupListing: Sendable {
     package var problems: [String] = []
     /// Advice for `holdfast ready`.
     package var notes: [String] = []
+    package var findings: [RecoveryFinding] = []
 
     package init(_ backups: [BackupFacts]) { self.backups = backups }
 }

@@ -49,9 +49,11 @@ package struct BackupJudgement: Hashable, Sendable {
     package let skipped: [SkippedBackup]
     /// Advice for `holdfast ready`.
     package internal(set) var notes: [String]
+    package internal(set) var findings: [RecoveryFinding]
 
     init(of catalog: BackupCatalog, named name: BackupName, by limits: BackupLimits) {
         (points, skipped, notes) = (catalog.points, catalog.skipped, catalog.listing.notes)
+        findings = catalog.listing.findings
         let newest: BackupFacts? = try? catalog.select(RestoreOptions()).entry.facts
         let passedOver: [BackupCatalog.Entry] = catalog.skipped(after: newest?.point)
         if let first = passedOver.first {

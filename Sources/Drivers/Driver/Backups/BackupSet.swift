@@ -31,6 +31,8 @@ package struct BackupSet: Sendable {
     /// Compares the backups with the limits, or says why that is not possible. Always returns within `limit`.
     package func judge(by limits: BackupLimits, within limit: Duration) async -> Result<BackupJudgement, BackupFault> {
         let deadline: Instant = clock.instant + limit * 0.9
+        // A copy may be in a region that is lost, which must not delay the check for long.
+        async let copies: [RecoveryFinding]? = driver.taker?.unusableCopies(within: min(limit / 2, .seconds(30)))
         let (lineage, failure): (String?, String?) = await sampler?.refresh(within: limit / 4) ?? (nil, nil)
         let listing: BackupListing
         do throws(PortError) {
@@ -73,6 +75,7 @@ package struct BackupSet: Sendable {
         judgement.notes += [failure, unchecked, unsaved, unmarked].compactMap {
             $0.map { "backups \(driver.name): \($0)" }
         }
+        judgement.findings += await copies ?? []
         return .success(judgement)
     }
 

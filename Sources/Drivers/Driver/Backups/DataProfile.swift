@@ -86,6 +86,8 @@ struct ProfileComparison {
     private(set) var differences: [String] = []
     /// Reported, but no doubt by themselves: what production has lost too, and what the job may omit on purpose.
     private(set) var remarks: [String] = []
+    /// The tables with rows that production has had since the newest backup, and that a switch would remove.
+    private(set) var absentTables: [String] = []
     /// Whether there was anything to compare it with.
     let isCompared: Bool
     /// Either the backup job or production's own disk is at fault.
@@ -102,7 +104,8 @@ struct ProfileComparison {
             // The references count towards the copy's total.
             let isMost: Bool = external.count + UInt64(external.places.count) > copy.total
             let gaps: [String] = external.places.map { "it lacks \($0)" }
-            if isMost, external.count >= Self.minCount { doubts = gaps } else { remarks = gaps }
+            let isAll: Bool = UInt64(external.places.count) >= copy.total
+            if isAll || isMost && external.count >= Self.minCount { doubts = gaps } else { remarks = gaps }
         }
         guard let first = sides.first, let last = sides.last else {
             if copy.total == 0, before == nil { doubts += ["it has no \(copy.unit)"] }
@@ -117,6 +120,9 @@ struct ProfileComparison {
             expected >= Self.minCount && count < expected - expected / 20
         }
         let omitted: Set<String> = start.flatMap { after?.items(omittedFrom: copy, takenAt: $0) } ?? []
+        // A table that production no longer has may have been renamed.
+        let mayBeRenamed: Bool = copy.items.contains { $0.value.count != nil && last.items[$0.key] == nil }
+        let losesTables: Bool = copy.unit == "rows" && isRecent && before == nil && !mayBeRenamed
         for (name, item) in first.items.sorted(by: { $0.key < $1.key }) {
             guard let later = last.items[name] else {
                 if copy.items[name] == nil { remarks.append("it lacks \(name)") }
@@ -139,6 +145,7 @@ struct ProfileComparison {
                     doubts.append(shortfall)
                 } else {
                     differences.append(shortfall)
+                    if losesTables, copy.items[name] == nil, expected > 0 { absentTables.append(name) }
                 }
             }
             guard let present = copy.items[name]?.properties else { continue }

@@ -27,6 +27,29 @@ package struct ResticTaker: BackupTaker {
         }
     }
 
+    package func unusableCopies(within limit: Duration) async -> [RecoveryFinding] {
+        var findings: [RecoveryFinding] = []
+        for (index, copy) in copies.enumerated() {
+            let problem: String
+            do throws(PortError) {
+                let backups: [ResticBackup] = try await copy.backups(of: name, within: limit / copies.count)
+                if backups.contains(where: { $0.point != nil }) { continue }
+                problem = "has no backup"
+            } catch {
+                problem = "cannot be read: \(error.message)"
+            }
+            findings.append(
+                RecoveryFinding(
+                    .copyUnusable,
+                    "\(name)/\(index + 1)",
+                    "backups \(name): the copy \(copy) \(problem)",
+                    remedy: "check its storage, then run holdfast-agent backup take \(name) --init"
+                )
+            )
+        }
+        return findings
+    }
+
     package func isStandby() async throws(PortError) -> Bool { try await source.isStandby() }
 
     package func resumeProduction(_ context: StepContext) async throws(PortError) {

@@ -16,6 +16,8 @@ package struct RestoreOptions: Hashable, Sendable {
     package var ignored: [String] = []
     /// Whether a suspect backup or copy causes only a warning.
     package var acceptsSuspect: Bool = false
+    /// The findings that the plan or the operator accepts.
+    package var accepted: [FindingPattern] = []
     /// Whether the plan switches to such a copy. If not, an obstacle to a switch causes only a warning.
     package var precedesSwitch: Bool = false
 
@@ -125,6 +127,8 @@ struct CopyPreparation: Sendable {
                 context.print("warning: \(warning)")
                 copy.warnings = [warning] + (copy.warnings ?? [])
             }
+            let found: [RecoveryFinding] = context.findings.drain().bounded
+            copy.findings = found.isEmpty ? nil : found
             return copy
         } catch {
             guard error.code == .damaged else { throw error }
@@ -151,11 +155,12 @@ struct CopyPreparation: Sendable {
             }
         }
         let failure: String? = doubts.isEmpty ? nil : doubts.excerpt()
+        let shrunk: RecoveryFinding? = request.shrinkage.map { shrinkage(of: request.backup, because: $0) }
         await record {
             // A later comparison may be weaker than the one that has failed.
             if failure == nil, options.acceptsSuspect { return }
             $0.recordRestore(of: request.backup, failure: failure)
-            if failure == nil, request.shrinkage != nil { $0.recordVerifiedSize(of: request.backup) }
+            if failure == nil, shrunk?.isAccepted == true { $0.recordVerifiedSize(of: request.backup) }
         }
         if let failure {
             guard options.acceptsSuspect else {
@@ -165,9 +170,8 @@ struct CopyPreparation: Sendable {
             }
             return "suspect: \(failure)"
         }
-        if request.shrinkage != nil {
-            context.print("warning: production has shrunk too; if that was not intended, restore an earlier backup")
-        }
+        if let shrunk { context.report(shrunk) }
+        if let comparison, driver.taker == nil { reportGaps(of: comparison, request) }
         if let warning = try await reviewOutdatedFiles(comparison?.outdated ?? []) {
             context.print("warning: \(warning)")
             return "differs from production: \(([warning] + (comparison?.differences ?? [])).excerpt())"
@@ -177,6 +181,71 @@ struct CopyPreparation: Sendable {
         }
         return differences.isEmpty
             ? Self.match : "differs from production: \(differences.excerpt())"
+    }
+
+    /// Only an operator knows whether data was deleted on purpose.
+    private func shrinkage(of backup: BackupFacts, because reason: String) -> RecoveryFinding {
+        let finding = RecoveryFinding(
+            .dataShrunk,
+            driver.name.rawValue,
+            "production has shrunk, and so has \(backup.name): \(reason)",
+            remedy: "if that was not intended, restore an earlier backup"
+        )
+        return finding.accepted(if: options.accepted.contains { $0.matches(finding) })
+    }
+
+    /// A job that is not Holdfast's own may leave anything out.
+    private func reportGaps(of comparison: ProfileComparison, _ request: RestoreRequest) {
+        for table in comparison.absentTables {
+            let evidence: String = "production has \(table), and \(request.backup.name) lacks it"
+            let remedy: String = "unless it is newer than the backup, fix the backup job"
+            context.report(RecoveryFinding(.dataMissing, table, evidence, remedy: remedy))
+        }
+        guard !comparison.isCompared, request.queries.isEmpty, operation == .drill else { return }
+        context.report(
+            RecoveryFinding(
+                .notCompared,
+                driver.name.rawValue,
+                "\(request.backup.name) loads, but nothing shows that it has the data",
+                remedy: "add queries to the step, or name production in backups.\(driver.name)"
+            )
+        )
+    }
+
+    /// `nil` for a copy that a runbook only looks at. Unless a move is only being prepared, its source is fenced or
+    /// lost already.
+    private var operation: RecoveryOperation? {
+        if context.isTest || context.isDrill { return .drill }
+        if context.settings[BackupAction.preparesMove] != nil { return .plannedMove }
+        if context.origin?.isInPlace == false { return .failover }
+        return options.precedesSwitch || context.origin == nil ? .restore : nil
+    }
+
+    private func marked(_ findings: [RecoveryFinding]) -> [RecoveryFinding] {
+        findings.accepting(options.accepted).map { $0.accepted(if: options.acceptsSuspect) }
+    }
+
+    private func blocks(_ finding: RecoveryFinding) -> Bool { operation.map(finding.blocks) ?? false }
+
+    /// Whether nothing that its restore has found blocks.
+    func acceptsFindings(about copy: RestoredCopy) -> Bool { !marked(copy.findings ?? []).contains(where: blocks) }
+
+    /// Applies the table of findings to all that the restore and the comparison have found.
+    ///
+    /// - Returns: a line for each finding, if none blocks.
+    /// - Throws: ``PortError/Code/rejected`` otherwise.
+    func judgeFindings(about copy: RestoredCopy) throws(PortError) -> [String] {
+        let findings: [RecoveryFinding] = marked(((copy.findings ?? []) + context.findings.drain()).bounded)
+        let blocking: [RecoveryFinding] = findings.filter(blocks)
+        guard blocking.isEmpty else {
+            let names: String = blocking.map(\.id.rawValue).unique.joined(separator: ",")
+            throw PortError(
+                .rejected,
+                "\(blocking.map(\.text).excerpt()) (accept it with --override \(names), or in the plan's accept list)"
+            )
+        }
+        for finding in findings where finding.isAccepted == true { context.print("warning: \(finding.text)") }
+        return findings.map(\.text)
     }
 
     /// A result of ``compare(_:_:)`` for a summary. Only counts are compared, and operators must not expect more.

@@ -33,12 +33,13 @@ package struct RestoreTest: Sendable {
         var (copy, failure): (RestoredCopy?, PortError?) = (nil, nil)
         do throws(PortError) {
             let start: Instant = SystemTime().instant
-            let restored: RestoredCopy = try await preparation.restore(request)
+            var restored: RestoredCopy = try await preparation.restore(request)
             let took: Duration = SystemTime().instant - start
             copy = restored
             let comparison: String = try await preparation.compare(restored, request)
             _ = try await preparation.acceptedDoubts(about: restored, request)
             if try await driver.rehearseSwitch(to: restored, context) { outputs["rehearsal"] = "passed" }
+            restored.warnings = try preparation.judgeFindings(about: restored) + (restored.warnings ?? [])
             let reaches: Timestamp = restored.reaches ?? request.selection.reaches
             outputs.merge(["took": took.text, "reaches": reaches.description, "comparison": comparison]) { $1 }
             outputs["backup"] = restored.backup ?? request.backup.name

@@ -108,9 +108,13 @@ package struct RestoreWorkflow: Sendable {
         var earlier: RestoreRecord? = own?.target == options.target.description ? own : nil
         if let own, own.copy == nil, await !driver.canResume(driverContext(of: own)) { earlier = nil }
         let request: RestoreRequest = try await CopyPreparation(driver, options, context).plan(resuming: earlier)
-        let suspect: RestoreRecord? = (own.map { [$0] } ?? (options.acceptsSuspect ? records : [])).last {
-            $0.phase == .restoring && $0.copy != nil && $0.point.backup == request.backup.name
-                && $0.reaches == request.selection.reaches && $0.queries == options.queries.fingerprint
+        // A run that accepts more takes over the copy that an earlier one has refused. A finding that still blocks may
+        // have been resolved since, which only a new restore shows.
+        let refused: [RestoreRecord] = records.filter { options.acceptsSuspect || $0.copy?.findings != nil }
+        let suspect: RestoreRecord? = (own.map { [$0] } ?? refused).last {
+            $0.phase == .restoring && $0.point.backup == request.backup.name && $0.reaches == request.selection.reaches
+                && $0.queries == options.queries.fingerprint
+                && $0.copy.map(CopyPreparation(driver, options, context).acceptsFindings) == true
         }
         var record = RestoreRecord(
             name: context.copy,
@@ -138,6 +142,14 @@ package struct RestoreWorkflow: Sendable {
                 ? RestoreOptions.overrideAdvice
                 : "to restore anyway, add --override \(GateOverride.suspectBackup.rawValue)"
             throw PortError(error.code, "\(error.message); \(advice)")
+        }
+        do throws(PortError) {
+            let findings: [String] = try preparation.judgeFindings(about: copy)
+            let earlier: [String] = record.copy?.warnings ?? []
+            if !findings.isEmpty { record.copy?.warnings = findings + earlier }
+        } catch {
+            context.print("the copy is kept at \(copy.connection); to remove it: \(command(.discard))")
+            throw error
         }
         try advance(&record, to: .verified)
     }

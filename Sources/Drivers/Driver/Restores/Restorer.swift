@@ -106,6 +106,8 @@ package struct RestoredCopy: Hashable, Codable, Sendable {
     package var adoptedPoint: Timestamp?
     /// What operators must know before they rely on it.
     package var warnings: [String]?
+    /// What its restore has found. A retry that takes over the copy judges them again.
+    package var findings: [RecoveryFinding]?
     /// Whether an operator has overridden the driver's doubts about it.
     package var hasAcceptedDoubts: Bool?
 

@@ -21,6 +21,7 @@ package struct StepContext: Sendable {
     package let startedAt: Timestamp
     /// Set for a discard: the record of the copy, in the phase that it has while data is being deleted.
     var deletion: (record: RestoreRecord, ledger: RestoreLedger)?
+    let findings = FindingLog()
     private let write: @Sendable (String) -> Void
 
     /// `settings` and `origin` take precedence over what the hook's `environment` says.
@@ -72,6 +73,11 @@ package struct StepContext: Sendable {
         for shown in text.fields(separatedBy: "\n").map(\.asShown) {
             write(shown.hasPrefix(Self.outputMark) ? "> \(shown)" : shown)
         }
+    }
+
+    /// Reports what would spoil a recovery from the copy that is being restored. The caller does not decide what follows.
+    package func report(_ finding: RecoveryFinding) {
+        if findings.add(finding) { print("warning: \(finding.text)") }
     }
 
     /// Sets an output of the step, unless the value is `nil`.

@@ -19,6 +19,9 @@ package protocol BackupTaker: Sendable {
     /// Whether a repository would survive the loss of this host; `nil` if that is unknown.
     func isOffSite() async -> Bool?
 
+    /// The other repositories that could not serve a recovery now.
+    func unusableCopies(within limit: Duration) async -> [RecoveryFinding]
+
     /// Whether the data on this host is a replica, which may lag. It throws if that cannot be found out.
     func isStandby() async throws(PortError) -> Bool
 
@@ -54,6 +57,7 @@ package protocol BackupTaker: Sendable {
 }
 
 extension BackupTaker {
+    package func unusableCopies(within _: Duration) async -> [RecoveryFinding] { [] }
     package func resumeProduction(_: StepContext) async throws(PortError) {}
     package func confirmProduction(_: StepContext) async throws(PortError) {}
 

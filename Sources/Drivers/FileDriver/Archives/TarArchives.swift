@@ -170,7 +170,10 @@ struct TarArchives: FileArchive {
             if found.count < Self.maxWarnings, line.split(separator: " ").contains("Cannot") { found.append(line) }
             return false
         }
-        for warning in warnings { context.print("warning: \(warning)") }
+        let remedy: String = "restore as root, on a file system that supports it"
+        for warning in warnings {
+            context.report(RecoveryFinding(.attributesLost, name.rawValue, warning, remedy: remedy))
+        }
     }
 
     private func stream(of backup: BackupFacts) async throws(PortError) -> TarStream? {

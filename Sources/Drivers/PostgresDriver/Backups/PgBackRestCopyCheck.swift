@@ -10,19 +10,21 @@ struct PgBackRestCopyCheck {
     let primary: Lineage
     let maxLoss: Duration?
 
-    /// A copy that cannot be read gives only a note: its region may be lost.
+    /// A copy that cannot be read does not fail the check: its region may be lost.
     func review(_ repository: PgBackRestRepository, within limit: Duration, into listing: inout BackupListing) async {
         let label: String = "repo\(repository.number)"
         var inventory: BackupInventory
         do throws(BackupFault) { inventory = try await repository.scan(within: limit) } catch {
-            listing.notes.append("backups \(name): \(label) was not checked: \(error.message)")
-            return
+            let evidence: String = "backups \(name): \(label) was not checked: \(error.message)"
+            return listing.findings.append(
+                RecoveryFinding(.copyUnusable, "\(name)/\(label)", evidence, remedy: "check its storage")
+            )
         }
         inventory.trace(live: primary, recorded: nil)
         let remedy: String = "run holdfast-agent backup take \(name)"
         guard let newest = inventory.backups.last(where: { $0.condition == .intact && $0.isOfProduction }) else {
-            listing.notes.append("backups \(name): \(label) has no usable backup; \(remedy)")
-            return
+            let evidence: String = "backups \(name): \(label) has no usable backup"
+            return listing.findings.append(RecoveryFinding(.copyUnusable, "\(name)/\(label)", evidence, remedy: remedy))
         }
         guard let segment = overdueSegment(after: newest, in: inventory) else { return }
         listing.problems.append(

@@ -1,185 +1,170 @@
 import AgentFile
 import Domain
+import Driver
 import Host
 import Ports
 import PostgreSQL
 import Synchronization
 
-/// Finds what in the configuration of this host's server would turn a move into an outage (safety contract, 3.12).
+/// Finds what in the configuration of this host's server would spoil a move (safety contract, 3.12).
 final class ConfigurationAudit: Sendable {
-    /// Each text continues "database NAME in REGION".
-    private struct Findings {
-        var defects: [String] = []
-        /// They refuse no move.
-        var warnings: [String] = []
-        /// Set if the last audit has failed, so that the others may be outdated.
-        var failure: String?
-    }
-
-    private struct Client {
-        /// `nil` if its privileges could not be read.
-        var writes: Bool?
-        var seenAt: Instant
+    /// The evidence of each finding continues "database NAME in REGION".
+    private struct State {
+        var findings: [RecoveryFinding] = []
+        /// Why the findings may be outdated.
+        var failure: String? = "its first audit has not finished"
+        var programDefect: String?
+        var isRunning: Bool = false
+        var scan: (dueAt: Instant, isStandby: Bool, findings: [RecoveryFinding])?
     }
 
     private let database: ConfiguredDatabase
-    private let findings = Mutex(Findings())
+    private let state: Mutex<State> = Mutex(State())
     private let programs: ProgramAudit = ProgramAudit()
-    private let programDefect: Mutex<String?> = Mutex(nil)
-    /// The recent clients of its source. An application without a pool is not in every sample.
-    private let clients = Mutex<[ClientLogin: Client]>([:])
-    private let lastScan = Mutex<(at: Instant, findings: Findings)?>(nil)
+    private let comparison: SourceComparison
+    private let clock = SystemTime()
 
-    init(_ database: ConfiguredDatabase) { self.database = database }
+    init(_ database: ConfiguredDatabase) {
+        self.database = database
+        comparison = SourceComparison(database)
+    }
 
     /// Repeats the audit, which may take longer than a check. If the server does not answer, the last findings stay.
     func refresh() async {
-        guard let server = database.definition.server, let place = try? database.place() else { return }
-        let defect: String? = await programs.defect(of: server)
-        programDefect.withLock { $0 = defect }
-        do {
-            let found: Findings = try await DedicatedThread.run { try self.audit(server, at: place) }
-            findings.withLock { $0 = found }
-        } catch {
-            findings.withLock { $0.failure = "is not checked for configuration errors: \(error)" }
-        }
+        if begin() { await run() }
     }
 
-    /// The observation with the findings as its first notes.
+    /// Starts an audit if there is no current result, and waits for it for a while. A standalone run has no other.
+    func catchUp(within limit: Duration) async {
+        guard database.definition.server != nil, state.withLock({ $0.failure != nil }) else { return }
+        if begin() { Task { await run() } }
+        let deadline: Instant = clock.instant + limit
+        while state.withLock({ $0.isRunning }), clock.instant < deadline,
+            (try? await Task.sleep(for: .milliseconds(10))) != nil
+        {}
+    }
+
+    /// The observation with the findings.
     func annotate(_ observation: Observation, in region: RegionID) -> Observation {
-        var found: Findings = findings.withLock { $0 }
-        if let defect = programDefect.withLock({ $0 }) {
-            // A standby can still take over.
-            if observation.figure(.end) == nil { found.warnings.append(defect) } else { found.defects.append(defect) }
+        guard database.definition.server != nil, !observation.figures.isEmpty else { return observation }
+        let known: State = state.withLock { $0 }
+        var (result, found): (Observation, [RecoveryFinding]) = (observation, known.findings)
+        let prefix: String = "database \(database.name) in \(region) "
+        if let failure = known.failure {
+            found.append(unchecked("configuration errors: \(failure)", remedy: "try again in a moment"))
         }
-        let texts: [String] = found.defects + [found.failure].compactMap(\.self) + found.warnings
-        guard !texts.isEmpty, !observation.figures.isEmpty else { return observation }
-        var result: Observation = observation
-        result.notes = texts.map { "database \(database.name) in \(region) \($0)" } + (observation.notes ?? [])
-        if !found.defects.isEmpty { result.figures[ReplicationFigure.misconfigured.rawValue] = 1 }
+        if let defect = known.programDefect {
+            if observation.figure(.end) == nil {
+                // A standby can still take over.
+                result.notes = [prefix + defect] + (observation.notes ?? [])
+            } else {
+                found.append(misconfigured(defect, remedy: "repair PostgreSQL's installation there"))
+            }
+        }
+        for index in found.indices { found[index].evidence = prefix + found[index].evidence }
+        if !found.isEmpty { result.findings = found + (observation.findings ?? []) }
         return result
     }
 
-    private func audit(_ server: ServerDefinition, at place: String) throws(PostgresFailure) -> Findings {
-        guard let configuration = try ServerConfiguration(of: place, within: Self.timeLimit * 5) else {
-            let functions: String = ServerConfiguration.functions.joined(separator: ", ")
-            return Findings(warnings: [
-                """
-                is not checked for configuration errors: on the primary, GRANT EXECUTE ON FUNCTION \(functions) \
-                TO the agent's role
-                """
-            ])
+    /// - Returns: whether none was running.
+    private func begin() -> Bool { state.withLock { !exchange(&$0.isRunning, with: true) } }
+
+    private func run() async {
+        defer { state.withLock { $0.isRunning = false } }
+        guard let server = database.definition.server, let place = try? database.place() else { return }
+        let defect: String? = await programs.defect(of: server)
+        state.withLock { $0.programDefect = defect }
+        do {
+            let found: [RecoveryFinding] = try await DedicatedThread.run { try self.audit(server, at: place) }
+            state.withLock { ($0.findings, $0.failure) = (found, nil) }
+        } catch {
+            state.withLock { $0.failure = "\(error)" }
         }
-        var found = Findings()
-        if let error = try configuration.firstError() ?? server.missingStartupFile.map({ "\($0) is missing" }) {
-            found.defects.append("would not start again: \(error)")
-        }
-        guard try configuration.isUnfencedStandby() else { return found }
-        if try configuration.isReadOnly() {
-            found.defects.append(
-                "would take no writes once promoted: turn default_transaction_read_only off there, and reload"
-            )
-        }
-        let gaps: Findings = scanDatabases(at: place)
-        (found.defects, found.warnings) = (found.defects + gaps.defects, gaps.warnings)
-        // The clients of a lost primary are those that a failover must admit.
-        if try configuration.isStreaming(), let reason = refreshClients() {
-            found.warnings.append("is not checked for missing pg_hba.conf rules: \(reason)")
-        }
-        let writers: [ClientLogin: Client] = clients.withLock { $0.filter { $0.value.writes != false } }
-        for login in writers.keys.sorted(by: { ($0.role, $0.database) < ($1.role, $1.database) }) {
-            if try configuration.mayAdmit(login) { continue }
-            let text: String = """
-                would refuse a client that the primary has had in the last \(Self.clientRetention.text): add a rule for \
-                user \(login.role) and database \(login.database) to pg_hba.conf there, above any that rejects it, and reload
-                """
-            if writers[login]?.writes == true {
-                found.defects.append(text)
-                break
-            }
-            if found.warnings.count < Self.maxWarnings { found.warnings.append(text) }
-        }
-        return found
     }
 
-    /// A scan connects to every database, so it is repeated less often, unless a repair is awaited.
-    private func scanDatabases(at place: String) -> Findings {
-        let now: Instant = SystemTime().instant
-        if let last = lastScan.withLock({ $0 }), now - last.at < Self.scanInterval, last.findings.defects.isEmpty {
+    private func audit(_ server: ServerDefinition, at place: String) throws(PostgresFailure) -> [RecoveryFinding] {
+        let configuration = try ServerConfiguration(of: place, within: Self.timeLimit * 5)
+        let isStandby: Bool = try configuration.isUnfencedStandby()
+        var found: [RecoveryFinding] = []
+        let mayReadFiles: Bool = try configuration.mayReadFiles()
+        if !mayReadFiles {
+            let functions: String = ServerConfiguration.functions.joined(separator: ", ")
+            let remedy: String = "on the primary, GRANT EXECUTE ON FUNCTION \(functions) TO the agent's role"
+            found.append(unchecked("configuration errors", remedy: remedy))
+        } else if let error = try configuration.firstError() ?? server.missingStartupFile.map({ "\($0) is missing" }) {
+            found.append(misconfigured("would not start again: \(error)", remedy: "correct that"))
+        }
+        if isStandby, try configuration.isReadOnly() {
+            let remedy: String = "turn default_transaction_read_only off there, and reload"
+            found.append(misconfigured("would take no writes once promoted", remedy: remedy))
+        }
+        if isStandby {
+            found += try comparison.findings(at: place, configuration, comparesLogins: mayReadFiles)
+        } else {
+            comparison.forgetSettings()
+        }
+        return found + scanDatabases(at: place, isStandby: isStandby)
+    }
+
+    /// A scan connects to every database, so it runs for a hundredth of the time, and at least once a minute.
+    private func scanDatabases(at place: String, isStandby: Bool) -> [RecoveryFinding] {
+        let start: Instant = clock.instant
+        if let last = state.withLock({ $0.scan }), start < last.dueAt, last.isStandby == isStandby {
             return last.findings
         }
         do throws(PostgresFailure) {
-            let gaps = try StandbyGaps(at: place, within: Self.timeLimit)
-            let found = Findings(defects: [gaps.defect].compactMap(\.self), warnings: gaps.warnings)
-            lastScan.withLock { $0 = (now, found) }
+            let gaps = try StandbyGaps(at: place, within: Self.timeLimit * 2)
+            let found: [RecoveryFinding] = gaps.collationFindings + (isStandby ? gaps.standbyFindings : [])
+            let pause: Duration = min((clock.instant - start) * 100, .seconds(60))
+            state.withLock { $0.scan = (start + pause, isStandby, found) }
             return found
         } catch {
-            return Findings(warnings: ["is not checked for extensions and unlogged tables: \(error.message)"])
+            let subject: String = "extensions, collations and unlogged tables: \(error.message)"
+            return [unchecked(subject, remedy: "let the agent's role query it")]
         }
     }
 
-    /// - Returns: why the primary's clients could not be sampled.
-    private func refreshClients() -> String? {
-        guard let source else { return "its agent needs a valid server.source_dsn_file" }
-        do throws(PostgresFailure) {
-            return try sampleClients(at: source)
-                ? nil : "on the primary, GRANT pg_read_all_stats TO the role of source_dsn_file"
-        } catch {
-            return "the primary cannot be queried with source_dsn_file: \(error.message)"
-        }
+    private func misconfigured(_ evidence: String, remedy: String) -> RecoveryFinding {
+        RecoveryFinding(.serverMisconfigured, database.name.rawValue, evidence, remedy: remedy)
     }
 
-    /// The connection string of the primary, among the servers that it may follow.
-    private var source: String? {
-        guard let text = database.source, let servers = try? ConnectionString(text) else { return nil }
-        return servers.text + " target_session_attrs=primary"
-    }
-
-    /// - Returns: whether its role may see the sessions.
-    private func sampleClients(at source: String) throws(PostgresFailure) -> Bool {
-        let now: Instant = SystemTime().instant
-        var known: [ClientLogin: Client] = clients.withLock { $0.filter { now - $1.seenAt < Self.clientRetention } }
-        defer { clients.withLock { [known] in $0 = known } }
-        let probe = ActivityProbe { source }
-        guard let sessions = try probe.sample(within: Self.timeLimit).sessions else { return false }
-        for login in Set(sessions.filter { !$0.isAdministration }.map(\.login)) {
-            guard known[login] == nil, known.count < Self.maxClients else { continue }
-            // Monitoring and reporting roles often have rules on one server only.
-            let writes: Bool? = try? probe.mayWrite(login.role, in: login.database, within: Self.timeLimit)
-            known[login] = Client(writes: writes, seenAt: now)
-            if SystemTime().instant - now > Self.timeLimit { break }
-        }
-        return true
+    private func unchecked(_ what: String, remedy: String) -> RecoveryFinding {
+        RecoveryFinding(.notChecked, database.name.rawValue, "is not checked for \(what)", remedy: remedy)
     }
 
     private static let timeLimit: Duration = .seconds(2)
-    private static let clientRetention: Duration = .seconds(600)
-    private static let maxClients: Int = 1000
-    private static let maxWarnings: Int = 3
-    private static let scanInterval: Duration = .seconds(60)
 }
 
-// Each text continues "database NAME in REGION".
+// Each evidence continues "database NAME in REGION".
 extension StandbyGaps {
-    var defect: String? {
-        missingExtension.map {
-            "lacks the extension \($0.name), which database \($0.database) uses: install its package"
+    /// They stay after a move, until the indexes are rebuilt.
+    var collationFindings: [RecoveryFinding] {
+        changedCollations.map { database, indexes in
+            RecoveryFinding(
+                .collationChanged,
+                database,
+                "has another collation version than these indexes of \(database), which may miss rows and admit duplicates: "
+                    + indexes.excerpt(separator: ", "),
+                remedy:
+                    "run the same glibc and ICU on all servers; on a primary, REINDEX and then REFRESH COLLATION VERSION"
+            )
         }
     }
 
-    var warnings: [String] {
-        let others: String = skipped.count > 1 ? " and \(skipped.count - 1) more" : ""
-        let texts: [String?] = [
-            changedCollation.map {
-                "has another collation version than the indexes of \($0), which may miss rows: run the same glibc and ICU on all servers"
-            },
-            unloggedTable.map {
-                "lacks the rows of unlogged tables such as \($0): every move empties them, unless you SET LOGGED"
-            },
-            skipped.first.map {
-                "is not checked for extensions and unlogged tables in database \($0.database)\(others): \($0.reason)"
-            },
-        ]
-        return texts.compactMap(\.self)
+    var standbyFindings: [RecoveryFinding] {
+        let extensions: [RecoveryFinding] = missingExtensions.map { name, database in
+            let evidence: String = "lacks the extension \(name), which database \(database) uses"
+            return RecoveryFinding(.extensionMissing, name, evidence, remedy: "install its package")
+        }
+        let tables: [RecoveryFinding] = unloggedTables.map {
+            let evidence: String = "lacks the rows of the unlogged table \($0), so a move empties it"
+            return RecoveryFinding(.unloggedTable, $0, evidence, remedy: "use ALTER TABLE … SET LOGGED")
+        }
+        return extensions + tables
+            + skipped.map { database, reason in
+                let evidence: String =
+                    "is not checked for extensions and unlogged tables in database \(database): \(reason)"
+                return RecoveryFinding(.notChecked, database, evidence, remedy: "let the agent's role query it")
+            }
     }
 }

@@ -35,6 +35,7 @@ package struct PostgresChecks: Sendable {
     /// How far a standby is behind, and whether a primary's standbys follow it.
     package func observeReplication(for check: AssignedCheck) async -> Observation {
         let limit = check.timeout
+        let start: ContinuousClock.Instant = .now
         let seen: Observation = await observe { place throws(PostgresFailure) in
             try ReplicationState(of: place, within: limit)
         } judge: { state, took in
@@ -53,20 +54,23 @@ package struct PostgresChecks: Sendable {
                     directory: self.sampler.localDirectory(standby.directory)
                 )
                 if standby.needsStandby, !self.isManaged {
-                    observation.notes = [self.synchronousNote(in: check.subject)]
+                    observation.findings = [self.synchronousFinding(in: check.subject)]
                 }
                 return self.adding(standby.archive, to: observation)
             case .fenced(let fenced): return fenced.observation(took)
             }
         }
+        if !seen.figures.isEmpty { await audit.catchUp(within: limit * 0.7 - (.now - start)) }
         return audit.annotate(seen, in: check.subject)
     }
 
-    private func synchronousNote(in region: RegionID) -> String {
-        """
-        once promoted, database \(database.name) in \(region) acknowledges no commit until it has a standby: \
-        clear synchronous_standby_names there, unless another standby will follow it
-        """
+    private func synchronousFinding(in region: RegionID) -> RecoveryFinding {
+        RecoveryFinding(
+            .serverMisconfigured,
+            "\(database.name).synchronous_standby_names",
+            "once promoted, database \(database.name) in \(region) acknowledges no commit until it has a standby",
+            remedy: "clear synchronous_standby_names there, unless another standby will follow it"
+        )
     }
 
     private func adding(_ archive: ArchiveSettings, to seen: Observation) -> Observation {
@@ -325,14 +329,22 @@ extension ReplicationState.Primary {
         let problems = slots.compactMap(\.problem)
         let place = timeline.map { " on timeline \($0)" } ?? ""
         let summary = "primary\(place) at \(end), \(standbys) standbys stream"
-        let left = slots.filter { $0.isLogical && !$0.isCopied }.map(\.name).joined(separator: ", ")
-        let note = left.isEmpty ? [] : ["no standby has logical slot \(left): after a move its reader needs a new one"]
-        return Observation(
+        var observation = Observation(
             outcome: .passed,
-            summary: (problems.isEmpty ? "" : "warning: ") + ([summary] + problems + note).joined(separator: "; "),
+            summary: (problems.isEmpty ? "" : "warning: ") + ([summary] + problems).joined(separator: "; "),
             took: took,
             figures: figures(idleSlots: problems.count, testWrites: testWrites)
         )
+        let stranded: [RecoveryFinding] = slots.filter { $0.isLogical && !$0.isCopied }.map {
+            RecoveryFinding(
+                .replicationStops,
+                $0.name,
+                "no standby has logical slot \($0.name), so after a move its reader receives nothing",
+                remedy: "use a failover slot (PostgreSQL 17 and later), or plan to recreate it"
+            )
+        }
+        observation.findings = stranded.isEmpty ? nil : stranded
+        return observation
     }
 
     private func figures(idleSlots: Int, testWrites: Int) -> [String: Double] {

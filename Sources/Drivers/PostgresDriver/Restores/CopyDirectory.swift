@@ -29,6 +29,7 @@ struct CopyDirectory: Sendable {
     let definition: RestoreDefinition
     var isTest: Bool = false
     var isIsolated: Bool = true
+    var report: @Sendable (RecoveryFinding) -> Void = { _ in }
     let print: @Sendable (String) -> Void
 
     var data: String { "\(path)/data" }

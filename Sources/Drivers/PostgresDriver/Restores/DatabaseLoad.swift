@@ -1,3 +1,4 @@
+import Domain
 import Driver
 import Host
 import Ports
@@ -198,9 +199,8 @@ struct DatabaseLoad: Sendable {
     private func warn(unless locale: MonetaryLocale, isUsedBy live: SuperuserSession?, for database: String) async {
         guard let live, let own = try? await MonetaryLocale(of: live), own != locale else { return }
         let statement: String = "ALTER DATABASE \(database.sqlIdentifier) SET lc_monetary = \(locale.name.sqlLiteral)"
-        copy.print(
-            "warning: production reads money values in \(own.name), unlike the backup; after a switch, run \(statement)"
-        )
+        let evidence: String = "production reads money values in \(own.name), unlike the backup"
+        copy.report(RecoveryFinding(.valuesAltered, database, evidence, remedy: "after a switch, run \(statement)"))
     }
 
     /// On a new server, provisioning may have created a role without its `search_path`.
@@ -225,8 +225,13 @@ struct DatabaseLoad: Sendable {
             let live = try await production.texts(query).first,
             dumped != live
         else { return }
-        copy.print(
-            "warning: \(database) keeps the encoding and locale \(live) of production's empty database, but the restored copy has \(dumped); to get those, restore into a server without \(database)"
+        copy.report(
+            RecoveryFinding(
+                .settingDiffers,
+                "\(database).encoding",
+                "\(database) keeps the encoding and locale \(live) of production's empty database, but the restored copy has \(dumped)",
+                remedy: "to get those, restore into a server without \(database)"
+            )
         )
     }
 
@@ -239,8 +244,9 @@ struct DatabaseLoad: Sendable {
             copy.print("warning: \(database) keeps production's settings, which lack the dump's \(name)")
         }
         for name in live where copy.isTest && !dumped.contains(name) {
-            copy.print(
-                "warning: the dump lacks the setting \(name), which would be lost with \(database): use pg_dump --create"
+            let evidence: String = "the dump lacks the setting \(name), which would be lost with \(database)"
+            copy.report(
+                RecoveryFinding(.settingDiffers, "\(database).\(name)", evidence, remedy: "use pg_dump --create")
             )
         }
     }

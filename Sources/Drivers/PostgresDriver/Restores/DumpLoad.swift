@@ -52,7 +52,8 @@ struct DumpLoad: Sendable {
         for database in try await copy.session.openDatabases()
         where try await copy.session.using(database).hasMoneyColumns {
             guard monetaryLocale == nil else { throw PortError(.rejected, "\(backup.name): \(moneyRemedy)") }
-            copy.print("warning: the money values of \(database) may be wrong: \(moneyRemedy)")
+            let evidence: String = "the money values of \(database) may be wrong"
+            copy.report(RecoveryFinding(.valuesAltered, database, evidence, remedy: moneyRemedy))
         }
     }
 

@@ -165,14 +165,15 @@ struct HostedServer: SwitchDestination {
             throw failure ?? error
         }
         if let failure { throw failure }
-        let warnings: [String] = try await ask(SwitchPreflight.replication(of: [database]), in: live)
+        let replication: [String] = try await ask(SwitchPreflight.replication(of: [database]), in: live)
         let mappings: [String] = try await copy.session.using(database).texts(Self.emptyUserMappings)
-        for warning in warnings + mappings { copy.print("warning: \(warning)") }
+        (replication + mappings).findings.forEach(copy.report)
     }
 
     /// Only a superuser can dump the options of another role's mapping.
     private static let emptyUserMappings: String = """
-        SELECT format('the dump has no login for %I on the foreign server %I: after a switch, run ALTER USER MAPPING', usename, srvname)
+        SELECT concat_ws(chr(31), 'server-misconfigured', srvname,
+            format('the dump has no login for %I on the foreign server %I', usename, srvname), 'after a switch, run ALTER USER MAPPING')
         FROM pg_user_mappings WHERE umoptions IS NULL
         """
 

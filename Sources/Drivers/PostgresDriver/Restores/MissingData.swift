@@ -66,7 +66,7 @@ enum MissingData {
 
     /// Why the text indexes of a restored base backup may miss rows on this host; `nil` if its locales are unchanged.
     static func collationChange(in copy: SuperuserSession) async -> String? {
-        guard let databases = try? await copy.texts(StandbyGaps.changedCollations), !databases.isEmpty else {
+        guard let databases = try? await copy.texts(StandbyGaps.databasesOfOtherCollation), !databases.isEmpty else {
             return nil
         }
         let remedy: String = "restore on the original operating system, or run REINDEX DATABASE before using them"
@@ -128,7 +128,7 @@ extension ProductionServer {
     /// One of them; `nil` if there is none, or if the agent's role cannot find out.
     var unloggedTable: String? {
         get async {
-            await DedicatedThread.run { try? StandbyGaps(at: place, within: files.programs.limit).unloggedTable }
+            await DedicatedThread.run { try? StandbyGaps(at: place, within: files.programs.limit).unloggedTables.first }
         }
     }
 }

@@ -175,7 +175,8 @@ extension PostgresBackups: Restorer {
             profile.scope = isCluster ? nil : databases.map { "\($0)." }
             try await copy.store(profile)
         } catch {
-            copy.print("warning: the copy cannot be profiled: \(error.message)")
+            let evidence: String = "the copy cannot be profiled: \(error.message)"
+            copy.report(RecoveryFinding(.notChecked, name.rawValue, evidence, remedy: "correct that"))
         }
     }
 
@@ -367,6 +368,7 @@ extension PostgresBackups: Restorer {
             backups: name,
             definition: definition,
             isTest: context.isTest,
+            report: context.report,
             print: context.print
         )
     }

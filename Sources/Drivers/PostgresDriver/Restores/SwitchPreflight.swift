@@ -159,7 +159,7 @@ struct SwitchPreflight: Sendable {
                 "\(database) needs the extension \(missing): install it for databases.\(server.name)"
             )
         }
-        for warning in try await session.texts(Self.replication(of: databases)) { copy.print("warning: \(warning)") }
+        try await session.texts(Self.replication(of: databases)).findings.forEach(copy.report)
     }
 
     private static let loginObstacle: String = """
@@ -181,13 +181,17 @@ struct SwitchPreflight: Sendable {
             """
     }
 
+    /// Its rows are the fields of findings.
     static func replication(of databases: [String]) -> String {
         """
-        SELECT format('after a switch, the replication slot %I stays with the original %I, and retains WAL: recreate it', slot_name, database)
+        SELECT concat_ws(chr(31), 'replication-stops', slot_name,
+                format('after a switch, the replication slot %I stays with the original %I, and retains WAL', slot_name, database), 'recreate it then')
             FROM pg_replication_slots WHERE database = ANY (\(databases.sqlArray)) AND NOT temporary
-        UNION ALL SELECT format('after a switch, %I receives nothing from its subscription %I: recreate it', datname, subname)
+        UNION ALL SELECT concat_ws(chr(31), 'replication-stops', subname,
+                format('after a switch, %I receives nothing from its subscription %I', datname, subname), 'recreate it then')
             FROM pg_subscription JOIN pg_database d ON d.oid = subdbid WHERE datname = ANY (\(databases.sqlArray)) AND subenabled
-        UNION ALL SELECT 'a switch would wait for a synchronous standby: connect one, or clear synchronous_standby_names'
+        UNION ALL SELECT concat_ws(chr(31), 'server-misconfigured', 'synchronous_standby_names',
+                'a switch would wait for a synchronous standby', 'connect one, or clear synchronous_standby_names')
             WHERE current_setting('synchronous_standby_names') <> '' AND NOT EXISTS (TABLE pg_stat_replication) AND NOT \(SystemSettings.fencesClientsQuery)
                 AND current_setting('synchronous_commit') NOT IN ('off', 'local')
         """
@@ -202,4 +206,9 @@ extension ServerFiles {
         guard (try? exists(path)) == false, let end = path.lastIndex(of: "/") else { return path.isEmpty ? "/" : path }
         return existingAncestor(of: String(path[..<end]))
     }
+}
+
+extension [String] {
+    /// From rows whose fields are joined with the ASCII unit separator.
+    var findings: [RecoveryFinding] { compactMap { RecoveryFinding(fields: $0.fields(separatedBy: "\u{1F}")) } }
 }

@@ -94,6 +94,16 @@ extension Notation<Duration> {
     }
 }
 
+extension Notation<FindingPattern> {
+    static var finding: Notation {
+        Notation(
+            "a finding's CODE:SUBJECT, such as unlogged-table:shop.public.sessions",
+            read: { FindingPattern(rawValue: $0) },
+            write: { .text($0.rawValue) }
+        )
+    }
+}
+
 extension Notation<Int> {
     static var wholeNumber: Notation {
         Notation("a whole number", schema: .wholeNumber, read: { Int($0) }, write: { .raw(String($0)) })

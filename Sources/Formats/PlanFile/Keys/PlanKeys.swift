@@ -57,6 +57,7 @@ extension Plan {
         .optional("drills", \.drills, .named(Drill.keys, by: \.id), "which scenarios are tested regularly"),
         .optional("communications", \.communications, .section(Communications.keys), "who is notified"),
         .optional("reviews", \.reviews, .duration, "how often operators are reminded to review the plan, such as 90d"),
+        .optional("accept", \.accepted, .list(of: .finding), "findings that block nothing"),
         later: ["escalation", "contacts"] + later
     )
 

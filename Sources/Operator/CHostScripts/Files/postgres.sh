@@ -126,7 +126,7 @@ SELECT 'CREATE ROLE ' || name FROM unnest('{holdfast,rejoin}'::text[]) name WHER
 ALTER ROLE holdfast LOGIN PASSWORD '$agent_password';
 ALTER ROLE rejoin LOGIN REPLICATION PASSWORD '$rejoin_password';
 GRANT pg_monitor TO holdfast;
-GRANT pg_checkpoint, pg_read_all_stats TO rejoin;
+GRANT pg_checkpoint, pg_read_all_stats, pg_read_all_settings TO rejoin;
 GRANT EXECUTE ON FUNCTION pg_promote(boolean, integer), pg_hba_file_rules(), pg_show_all_file_settings() TO holdfast;
 GRANT EXECUTE ON FUNCTION pg_ls_dir(text, boolean, boolean), pg_stat_file(text, boolean), pg_read_binary_file(text),
     pg_read_binary_file(text, bigint, bigint, boolean) TO rejoin;

@@ -26,6 +26,7 @@ struct StandaloneReadiness: Sendable {
         let isProbed: Bool = await session.engine.hasResults(of: [], in: plan.regions.map(\.id))
         var view: ReadinessView = try await session.cluster.ask(.ready).only(plan.application)[0]
         view.obstacles = view.obstacles.map { obstacle in
+            guard obstacle.finding == nil else { return obstacle }
             let remedy: Remedy? = obstacle.fix.flatMap { session.commands.equivalent(of: $0) }
             return ReadinessView.Obstacle(
                 obstacle.reason,
@@ -43,23 +44,24 @@ struct StandaloneReadiness: Sendable {
         }
         let isUnmeasured: Bool = view.obstacles.contains { $0.code == .rpoUnmeasured }
         let warnings: [Finding] = session.lintWarnings.filter { $0.code != .lossNotMeasured || !isUnmeasured }
-        let scheduleWarnings: [String] = await scheduleWarning().map { [$0] } ?? []
+        let findings: [RecoveryFinding] = await scheduleFindings().accepting(plan.accepted ?? [])
+        view.add(findings.filter { $0.blocks(.ready) }.map { ReadinessView.Obstacle($0) })
         view.notes =
-            scheduleWarnings + view.notes + ownership.dnsWarnings
+            findings.filter { !$0.blocks(.ready) }.map(\.text) + view.notes + ownership.dnsWarnings
             + warnings.map { $0.path == .root ? $0.message : "\($0.path): \($0.message)" }
         return view
     }
 
-    /// It is no obstacle: a recovery works until the RPO is exceeded, and the timer may run on another host.
-    private func scheduleWarning() async -> String? {
+    private func scheduleFindings() async -> [RecoveryFinding] {
         let status: ScheduleStatus = await session.engine.scheduleStatus(in: active)
-        guard let warning = status.warning(at: session.environment.now), let host = session.environment.host else {
-            return nil
+        guard let evidence = status.warning(at: session.environment.now), let host = session.environment.host else {
+            return []
         }
         let timer: SystemdTimer = SystemdTimer(of: plan.application, session.paths, on: host)
-        let install: String = session.command("schedule", "install", session.file)
-        return timer.isInstalled
-            ? "\(warning); its timer should start it every minute: systemctl status \(timer.name).timer"
-            : "\(warning); if this host serves production, run: \(install)"
+        let remedy: String =
+            timer.isInstalled
+            ? "its timer should start it every minute: see systemctl status \(timer.name).timer"
+            : "if this host serves production, run \(session.command("schedule", "install", session.file))"
+        return [RecoveryFinding(.backupsNotScheduled, plan.application.rawValue, evidence, remedy: remedy)]
     }
 }

@@ -152,7 +152,9 @@ struct StandaloneRun {
         let isStrict: Bool = header.runbook.contains {
             $0.action.backupAction == .restore && $0.action.with[BackupAction.acceptSuspect] == nil
         }
-        guard !isStrict || !overrides.contains(.suspectBackup) else {
+        let earlier: [FindingPattern] = header.order?.overrides.acceptedFindings ?? []
+        let acceptsMore: Bool = !header.isMove && !overrides.acceptedFindings.allSatisfy(earlier.contains)
+        guard !acceptsMore, !isStrict || !overrides.contains(.suspectBackup) else {
             let remedy: String = "abandon it, and run this command again: the new run takes over its copy"
             throw CommandFailure(.refused, "\(open.id) began without that override; \(remedy)\n\(choices)")
         }
@@ -224,11 +226,13 @@ struct StandaloneRun {
         let comparesBackups: Bool =
             scenario.movesRegion && !state.plan.checkedBackups.isEmpty
             && (state.active != state.plan.home || !state.vacated.isEmpty)
-        // A site that is gone must not delay its recovery, so only the checks that gates read are awaited.
+        // A site that is gone must not delay its recovery, so only the checks that gates read are awaited. A planned move
+        // needs the findings of its source.
+        let awaitsSource: Bool = comparesBackups || scenario.waitsForLastWrite
         try await session.startAgents(
             awaiting: state.plan.checks.filter { scenario.movesRegion || $0.isAboutBackups },
             in: isInPlace
-                ? [state.active] : state.plan.regions.map(\.id).filter { $0 != state.active || comparesBackups }
+                ? [state.active] : state.plan.regions.map(\.id).filter { $0 != state.active || awaitsSource }
         )
         let command: OperatorCommand? = try await command(starting: scenario, answers, state)
         guard let command else { return answers }
@@ -296,7 +300,8 @@ struct StandaloneRun {
                     "\(region) may still hold production data; once that may be deleted, add --override readiness"
                 )
             }
-            return .drill(drill, application: application, reason: reason)
+            let accepted: [FindingPattern] = overrides.acceptedFindings
+            return .drill(drill, application: application, reason: reason, accepting: accepted.isEmpty ? nil : accepted)
         case .undo(let execution):
             try await giveSecrets(among: scenario.inputs, of: scenario.id, application)
             var accepted: Duration?

@@ -37,7 +37,7 @@ package struct DurationArgument: ExpressibleByArgument, Sendable {
     private static let maxDuration = Duration.seconds(36_525 * 86_400)
 }
 
-/// Names of gates as one argument, with commas between them.
+/// Names of gates and findings as one argument, with commas between them.
 package struct OverrideArgument: ExpressibleByArgument, Sendable {
     package let gates: [GateOverride]
 
@@ -47,7 +47,8 @@ package struct OverrideArgument: ExpressibleByArgument, Sendable {
         guard gates.count == names.count else { return nil }
     }
 
-    package static var allValueStrings: [String] { GateOverride.allCases.map(\.rawValue) }
+    package static var allValueStrings: [String] { GateOverride.gates.map(\.rawValue) + ["CODE:SUBJECT"] }
+    package static var defaultCompletionKind: CompletionKind { .list(GateOverride.gates.map(\.rawValue)) }
 }
 
 /// The reason for a mutating command. The journal records it with the name in the operator's certificate.

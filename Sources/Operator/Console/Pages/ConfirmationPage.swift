@@ -148,6 +148,7 @@ extension GateOverride {
         case .oldPrimary: "all that was written since the target was left is lost"
         case .suspectBackup: "the restored data may be incomplete, or not that of production"
         case .skew: "the restored sets are from different times, and may not match"
+        case .finding(let pattern): "the finding \(pattern) stays unresolved"
         }
     }
 }

@@ -204,7 +204,7 @@ final class Console: Sendable {
 
     /// What a drill changes, and how that is undone.
     private func changes(by command: OperatorCommand) async throws(CommandFailure) -> [String] {
-        guard case .drill(let id, let application, _) = command else { return [] }
+        guard case .drill(let id, let application, _, _) = command else { return [] }
         return try await cluster.ask(.drills).first { $0.drill == id && $0.application == application }?.changes ?? []
     }
 

@@ -95,7 +95,7 @@ struct ConsoleAction: Sendable {
         case .resume(let application, _): "Resume \(application?.rawValue ?? "all applications")"
         case .declare(let application, let region, _): "Declare \(application) active in \(region)"
         case .adoptDNS(_, let group, _, _): "Adopt the DNS records \(group)"
-        case .drill(let drill, let application, _): "Run the drill \(drill) of \(application) now"
+        case .drill(let drill, let application, _, _): "Run the drill \(drill) of \(application) now"
         case .drain(let agent, _): "Drain \(agent)"
         case .undrain(let agent, _, _): "Take \(agent) back into use"
         case .reviewPlan(let application, _): "Record your review of the plan of \(application)"

@@ -68,7 +68,7 @@ extension DocComments {
         Attribution The operator who requested it, the reason, and the risks they accept.
         Attribution.drill The drill that the move is part of; otherwise absent. Nobody accepts risks for a drill.
         Attribution.acceptedLoss The largest data loss that is accepted.
-        Attribution.overrides Gates that are overridden by name.
+        Attribution.overrides The gates and findings that are overridden by name.
         Attribution.inputs The values given for the scenario's inputs; absent for none.
         Attribution.undoes The execution whose restore or planned move it undoes, if it does.
         Attribution.standalone Set for the moves of standalone runs.
@@ -190,6 +190,13 @@ extension DocComments {
         Communications.onCall The on-call rotation, whose current contacts get every page at once; absent if only channels do.
         Communications.escalation Who is paged next while an outage is unacknowledged, earliest first.
         Communications.announcements Customer announcements of an outage.
+        Consequence What would follow from a finding.
+        Consequence/data-loss Data would be lost, beyond the announced recovery point.
+        Consequence/wrong-data Data would change, or queries would return wrong results.
+        Consequence/failed-recovery The application would not work afterwards.
+        Consequence/stranded-consumer Something that reads the database's changes would receive no more.
+        Consequence/unverified Something that a recovery relies on could not be checked.
+        Consequence/protection-gap The data is less protected than intended, and no move or restore would make that worse.
         Contact A contact with a role in the plan.
         Contact.name The contact's full name.
         Contact.role Such as `DevOps Lead`.
@@ -365,6 +372,7 @@ extension DocComments {
         ExecutionHeader.secretInputs The inputs whose values are not recorded; absent if there are none.
         ExecutionHeader.lossBound For a move, the most that it loses, as estimated at its commit; absent if that is unknown.
         ExecutionHeader.lastHealthy For a move that no verdict preceded, when its source was last known to serve, if that was well before the request; otherwise absent.
+        ExecutionHeader.findings For a move, what was known against it at its commit; absent for nothing.
         ExecutionHeader.Kind What started an execution.
         ExecutionHeader.Kind/automatic
         ExecutionHeader.Kind/manual
@@ -477,6 +485,7 @@ extension DocComments {
         Fencing/lease Write leases that expire by themselves: safe without an answer from the failed region.
         Fencing/confirmed Fences stay open without a lease, and a move needs proof that its source is stopped.
         Fencing/none Nothing fences. Allows approval mode only.
+        FindingPattern Names findings as `CODE:SUBJECT`. A subject that ends in `*` matches every subject with that prefix.
         FollowUp A task that operators are reminded of until it is done.
         FollowUp/action To complete an action item.
         FollowUp/review To review the plan of an application.
@@ -504,13 +513,14 @@ extension DocComments {
         FreezeEvent/unfrozen A freeze ended.
         FreezeView A freeze of all automation.
         FreezeView.until When it expires; absent if only an operator ends it.
-        GateOverride Gates that a named operator may override for one failover. A loss is overridden by the accepted amount, or, if it is unknown, by accepting any loss.
-        GateOverride/target-health
+        GateOverride What a named operator may override for one run: a gate, or a finding. A loss is overridden by the accepted amount, or, if it is unknown, by accepting any loss.
+        GateOverride/targetHealth
         GateOverride/readiness
-        GateOverride/unknown-loss
-        GateOverride/old-primary The target's database was a primary itself: what the source wrote is not there. If the source's database is lost, a failover with this override is a rollback: the old primary accepts writes again.
-        GateOverride/suspect-backup A backup or its restored copy is suspect, and is to be restored anyway.
+        GateOverride/unknownLoss
+        GateOverride/oldPrimary The target's database was a primary itself: what the source wrote is not there. If the source's database is lost, a failover with this override is a rollback: the old primary accepts writes again.
+        GateOverride/suspectBackup A backup or its restored copy is suspect, and is to be restored anyway.
         GateOverride/skew Sets of backups that are restored together are further apart in time than the scenario's `skew`.
+        GateOverride/finding The findings that the pattern matches are accepted.
         Guarantor An agent whose promises let guardians keep their leases without the controllers.
         Guarantor.process Only this process's promises count: a later one does not know what it has attested.
         Guarantor.address `host:port`.
@@ -659,6 +669,7 @@ extension DocComments {
         MoveView.proposal The proposal that was opened for it, if one was.
         MoveView.preparation The execution that runs the steps before the fence; the proposal follows when it has succeeded.
         MoveView.warnings Concerns that do not block the move; absent if there are none.
+        MoveView.findings The findings that do not block the move, because it is a failover or they are accepted; absent for none.
         MoveWaitView What a proposed move waits for before it is committed.
         MoveWaitView.reason A noun phrase.
         MoveWaitView.until When that wait ends at the latest, by a commit or by giving up.
@@ -713,6 +724,7 @@ extension DocComments {
         Observation.figures Measured numbers by name, for example `connect_ms` or `certificate_days_left`.
         Observation.recoveryPoints What a check of backups has found.
         Observation.notes Advice that `holdfast ready` shows, one line each. It affects no verdict and pages no one.
+        Observation.findings What the check has found that would spoil a recovery; absent for nothing.
         Observation.Outcome/passed
         Observation.Outcome/failed
         Observation.Outcome/notRun The check itself could not be run; this proves nothing about its target.
@@ -738,6 +750,7 @@ extension DocComments {
         Plan.reviews How often the plan is due for review; absent if no reminder is sent.
         Plan.owner Who keeps it up to date.
         Plan.watchOnly Whether Holdfast only records what it would do; absent if unset, which means `false`.
+        Plan.accepted The findings that block nothing; absent for none.
         PlanChangeView The result of applying a plan, or of its dry run.
         PlanChangeView.isApplied Whether the plan was applied; `false` for a dry run.
         PlanChangeView.findings The linter's findings, one line each.
@@ -839,6 +852,7 @@ extension DocComments {
         ReadinessView.Obstacle.remedy `fix` in one line; absent where the reason says what to do.
         ReadinessView.Obstacle.fix How to repair or inspect it; absent where `remedy` is.
         ReadinessView.Obstacle.unadopted The DNS group that has to be adopted, if that is the obstacle.
+        ReadinessView.Obstacle.finding The finding, if that is the obstacle.
         ReasonCode A stable code for the reason of a denial or an obstacle. Codes are added over time, and never renamed or removed.
         ReasonCode/restored Holdfast was restored from a backup, and no operator has declared the active region yet.
         ReasonCode/frozen The application, or the whole cluster, is frozen or paused.
@@ -889,6 +903,7 @@ extension DocComments {
         ReasonCode/cold-build-would-fail A hook that builds the cold target would fail, or its last rehearsal failed.
         ReasonCode/cold-build-unproven No rehearsal of the cold target has passed, or the last one missed the RTO.
         ReasonCode/drill-failed The last run of a drill failed, or missed an objective.
+        ReasonCode/finding A finding predicts harm, or shows a gap in protection. Findings have codes of their own.
         ReasonCode/dns-not-adopted A DNS group has not been adopted.
         ReasonCode/dns-incident An incident about a DNS group is open.
         ReasonCode/dependency-unavailable A controller cannot use something that the plan needs, such as a DNS provider.
@@ -912,6 +927,37 @@ extension DocComments {
         RecordedClosings.times How many of them are new: more than one where no leader received the reports between them.
         RecordedClosings.at When it closed.
         RecordedClosings.lasted How long it stayed closed; absent where it was still closed.
+        RecoveryFinding Something known beforehand that would spoil a recovery. Its consequence alone decides what it blocks.
+        RecoveryFinding.code What kind of problem it is.
+        RecoveryFinding.subject The object that it is about, such as a table or a setting. Characters that a shell would interpret are percent-encoded.
+        RecoveryFinding.consequence What would follow from it.
+        RecoveryFinding.evidence What was observed, for operators.
+        RecoveryFinding.remedy How to resolve it.
+        RecoveryFinding.isAccepted `true` if an operator has accepted it; otherwise absent.
+        RecoveryFinding.Code The kind of a finding. Codes are added over time, and never renamed or removed.
+        RecoveryFinding.Code/unlogged-table A standby has no rows of this unlogged table, so every move empties it.
+        RecoveryFinding.Code/data-missing Production has this table, and the restored copy lacks it.
+        RecoveryFinding.Code/data-shrunk The newest backup of this set is much smaller than its predecessors, and so is production.
+        RecoveryFinding.Code/rows-omitted A dump does not bring back the rows of this table.
+        RecoveryFinding.Code/values-altered A restore would change values in this column, database or directory.
+        RecoveryFinding.Code/collation-changed The indexes of this database were built with another version of a collation than its server has.
+        RecoveryFinding.Code/setting-differs This setting would have another value after the move or restore.
+        RecoveryFinding.Code/attributes-lost The restored files of this set lack their owner, an ACL or an extended attribute.
+        RecoveryFinding.Code/server-misconfigured This server would not start, accept writes or hand over.
+        RecoveryFinding.Code/extension-missing The standby's host lacks this extension.
+        RecoveryFinding.Code/client-refused The standby would refuse this role, which writes to the primary.
+        RecoveryFinding.Code/replication-stops This replication slot or subscription would not survive the move or restore.
+        RecoveryFinding.Code/archiving-stops This database archives its WAL, and its standby would not.
+        RecoveryFinding.Code/not-checked Holdfast could not check this server, database or copy.
+        RecoveryFinding.Code/not-compared A drill restored a dump or archive of this set, and neither compared it with production nor queried it.
+        RecoveryFinding.Code/drill-unverified The last run of this drill verified nothing.
+        RecoveryFinding.Code/archiving-lapsed This database no longer archives its WAL.
+        RecoveryFinding.Code/synchronous-lapsed This database replicated synchronously before its last move, and no longer does.
+        RecoveryFinding.Code/backups-failing This backup check fails in the active region.
+        RecoveryFinding.Code/backups-not-scheduled Nothing runs this application's backup schedule.
+        RecoveryFinding.Code/copy-unusable This additional repository cannot be read, or has no backup.
+        RecoveryFinding.Code/data-not-backed-up Links or mounts lead from this set's directory to data that no backup covers.
+        RecoveryFinding.Code/other A finding that this release has no code for, such as one from a newer agent.
         RecoveryPoint One backup, and the range of times to which it can be restored.
         RecoveryPoint.backup Its name in the backup tool.
         RecoveryPoint.time The time of its data: restored by itself, it has every write before then.

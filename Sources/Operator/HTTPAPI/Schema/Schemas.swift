@@ -108,6 +108,8 @@ final class Schemas {
         case is Timestamp.Type: (Timestamp(milliseconds: 0), ["type": "string", "format": "date-time"])
         case is DayRange.Type: DayRange("2027-01-01").map { ($0, ["type": "string"]) }
         case is WeeklyWindow.Type: WeeklyWindow("02:00-05:00").map { ($0, ["type": "string"]) }
+        case is GateOverride.Type: (GateOverride.targetHealth, ["type": "string"])
+        case is FindingPattern.Type: FindingPattern(rawValue: "other:*").map { ($0, ["type": "string"]) }
         case is Parameter.Type: (Parameter.nothing, [:])
         case let type as any Container.Type: try type.described(in: self)
         case _: nil
@@ -124,7 +126,9 @@ final class Schemas {
         var schema: JSON = ["type": "string", "enum": .texts(values)]
         if !meanings.allSatisfy(\.isEmpty) { schema = schema.adding(["x-enum-descriptions": .texts(meanings)]) }
         // A generated client must still parse the codes of later releases.
-        if sample is ReasonCode { schema = ["anyOf": [try publish(schema, at: path), ["type": "string"]]] }
+        if sample is ReasonCode || sample is RecoveryFinding.Code {
+            schema = ["anyOf": [try publish(schema, at: path), ["type": "string"]]]
+        }
         return (sample, Shape(schema: schema, text: DocComments.text(at: path)))
     }
 

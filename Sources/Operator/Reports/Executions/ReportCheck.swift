@@ -35,7 +35,7 @@ extension ExecutionReport {
     /// What was verified and what was not, in the order of the runbook.
     var checks: [ReportCheck] {
         let verifying: [StepID] = judgement.verificationSteps
-        var all: [ReportCheck] = []
+        var all: [ReportCheck] = (header.findings ?? []).map { ReportCheck("Finding", .warning, $0.text.asSentence) }
         let isUndo: Bool = header.order?.undoes != nil
         for (step, view) in steps {
             // An undo inherits these results from the restore. They describe the data that it removes.

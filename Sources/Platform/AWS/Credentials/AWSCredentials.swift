@@ -27,6 +27,8 @@ package enum AWSCredentialSource: Hashable, Sendable {
     case environment
     /// Only in a file in the format of the AWS command line.
     case file(String, profile: String)
+    /// Only in that profile of the AWS command line's own files.
+    case profile(String)
 }
 
 /// Credentials that expire.

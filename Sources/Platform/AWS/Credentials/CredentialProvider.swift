@@ -168,18 +168,23 @@ final class CredentialProvider: Sendable {
     private func findOrigin() throws(AWSFailure) -> CredentialOrigin {
         switch source {
         case .file(let path, let profile): return try search(in: [path]).origin(onlyIn: profile)
+        case .profile(let name): return try searchUsualFiles().origin(onlyIn: name)
         case .environment:
             if let keys = try CredentialSearch(environment: environment, region: region).environmentKeys() {
                 return keys
             }
-            let named = ["AWS_SHARED_CREDENTIALS_FILE", "AWS_CONFIG_FILE"].map { environment[$0] ?? "" }
-            let usual = ["\(home)/.aws/credentials", "\(home)/.aws/config"]
-            let paths = zip(named, usual).map { named, usual in
-                named.isEmpty ? usual : named.hasPrefix("~/") ? home + named.dropFirst() : named
-            }
             let profile = environment["AWS_PROFILE"] ?? ""
-            return try search(in: paths, optional: usual).origin(profile: profile.isEmpty ? "default" : profile)
+            return try searchUsualFiles().origin(profile: profile.isEmpty ? "default" : profile)
         }
+    }
+
+    private func searchUsualFiles() throws(AWSFailure) -> CredentialSearch {
+        let named = ["AWS_SHARED_CREDENTIALS_FILE", "AWS_CONFIG_FILE"].map { environment[$0] ?? "" }
+        let usual = ["\(home)/.aws/credentials", "\(home)/.aws/config"]
+        let paths = zip(named, usual).map { named, usual in
+            named.isEmpty ? usual : named.hasPrefix("~/") ? home + named.dropFirst() : named
+        }
+        return try search(in: paths, optional: usual)
     }
 
     private func search(in paths: [String], optional: [String] = []) throws(AWSFailure) -> CredentialSearch {

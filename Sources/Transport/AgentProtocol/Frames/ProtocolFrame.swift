@@ -53,6 +53,11 @@ extension AgentReport {
         guard report == self else { return report }
         for index in report.checks.indices {
             report.checks[index].latest.figures = [:]
+            report.checks[index].latest.findings = checks[index].latest.findings?.map { finding in
+                var short: RecoveryFinding = finding
+                (short.evidence, short.remedy) = (finding.evidence.oneLine(atMost: 64), "see the agent's host")
+                return short
+            }
             report.checks[index].latest.serverFault = checks[index].latest.serverFault
             report.checks[index].latest.summary = report.checks[index].latest.summary.oneLine(atMost: 64)
         }

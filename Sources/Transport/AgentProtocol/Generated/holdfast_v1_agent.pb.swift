@@ -534,6 +534,9 @@ nonisolated struct WireObservation: Sendable {
   /// The newest backups that are no recovery points, oldest first; at most 8.
   var skippedBackups: [WireSkippedBackup] = []
 
+  /// What would spoil a recovery; at most 16 of each code.
+  var findings: [WireFinding] = []
+
   var unknownFields = SwiftProtobuf.UnknownStorage()
 
   nonisolated enum Outcome: SwiftProtobuf.Enum, Swift.CaseIterable {
@@ -583,6 +586,29 @@ nonisolated struct WireObservation: Sendable {
   init() {}
 
   fileprivate var _took: SwiftProtobuf.Google_Protobuf_Duration? = nil
+}
+
+/// Something that would spoil a recovery. The guide's reference lists the codes and consequences.
+nonisolated struct WireFinding: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  var code: String = String()
+
+  /// Percent-encoded.
+  var subject: String = String()
+
+  /// It decides what the finding blocks, so a controller need not know the code.
+  var consequence: String = String()
+
+  var evidence: String = String()
+
+  var remedy: String = String()
+
+  var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  init() {}
 }
 
 /// One backup. Times are milliseconds since 1970, by the agent's clock.
@@ -1594,7 +1620,7 @@ nonisolated extension WireCheckReport.Status: SwiftProtobuf._ProtoNameProviding 
 
 nonisolated extension WireObservation: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   static let protoMessageName: String = _protobuf_package + ".Observation"
-  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}outcome\0\u{1}summary\0\u{1}took\0\u{1}figures\0\u{3}recovery_points\0\u{3}omitted_recovery_points\0\u{1}notes\0\u{3}skipped_backups\0")
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}outcome\0\u{1}summary\0\u{1}took\0\u{1}figures\0\u{3}recovery_points\0\u{3}omitted_recovery_points\0\u{1}notes\0\u{3}skipped_backups\0\u{1}findings\0")
 
   mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -1610,6 +1636,7 @@ nonisolated extension WireObservation: SwiftProtobuf.Message, SwiftProtobuf._Mes
       case 6: try { try decoder.decodeSingularUInt32Field(value: &self.omittedRecoveryPoints) }()
       case 7: try { try decoder.decodeRepeatedStringField(value: &self.notes) }()
       case 8: try { try decoder.decodeRepeatedMessageField(value: &self.skippedBackups) }()
+      case 9: try { try decoder.decodeRepeatedMessageField(value: &self.findings) }()
       default: break
       }
     }
@@ -1644,6 +1671,9 @@ nonisolated extension WireObservation: SwiftProtobuf.Message, SwiftProtobuf._Mes
     if !self.skippedBackups.isEmpty {
       try visitor.visitRepeatedMessageField(value: self.skippedBackups, fieldNumber: 8)
     }
+    if !self.findings.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.findings, fieldNumber: 9)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -1656,6 +1686,7 @@ nonisolated extension WireObservation: SwiftProtobuf.Message, SwiftProtobuf._Mes
     if lhs.omittedRecoveryPoints != rhs.omittedRecoveryPoints {return false}
     if lhs.notes != rhs.notes {return false}
     if lhs.skippedBackups != rhs.skippedBackups {return false}
+    if lhs.findings != rhs.findings {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -1663,6 +1694,56 @@ nonisolated extension WireObservation: SwiftProtobuf.Message, SwiftProtobuf._Mes
 
 nonisolated extension WireObservation.Outcome: SwiftProtobuf._ProtoNameProviding {
   static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{2}\0OUTCOME_UNSPECIFIED\0\u{1}OUTCOME_PASSED\0\u{1}OUTCOME_FAILED\0\u{1}OUTCOME_NOT_RUN\0")
+}
+
+nonisolated extension WireFinding: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  static let protoMessageName: String = _protobuf_package + ".Finding"
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}code\0\u{1}subject\0\u{1}consequence\0\u{1}evidence\0\u{1}remedy\0")
+
+  mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularStringField(value: &self.code) }()
+      case 2: try { try decoder.decodeSingularStringField(value: &self.subject) }()
+      case 3: try { try decoder.decodeSingularStringField(value: &self.consequence) }()
+      case 4: try { try decoder.decodeSingularStringField(value: &self.evidence) }()
+      case 5: try { try decoder.decodeSingularStringField(value: &self.remedy) }()
+      default: break
+      }
+    }
+  }
+
+  func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if !self.code.isEmpty {
+      try visitor.visitSingularStringField(value: self.code, fieldNumber: 1)
+    }
+    if !self.subject.isEmpty {
+      try visitor.visitSingularStringField(value: self.subject, fieldNumber: 2)
+    }
+    if !self.consequence.isEmpty {
+      try visitor.visitSingularStringField(value: self.consequence, fieldNumber: 3)
+    }
+    if !self.evidence.isEmpty {
+      try visitor.visitSingularStringField(value: self.evidence, fieldNumber: 4)
+    }
+    if !self.remedy.isEmpty {
+      try visitor.visitSingularStringField(value: self.remedy, fieldNumber: 5)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  static func ==(lhs: WireFinding, rhs: WireFinding) -> Bool {
+    if lhs.code != rhs.code {return false}
+    if lhs.subject != rhs.subject {return false}
+    if lhs.consequence != rhs.consequence {return false}
+    if lhs.evidence != rhs.evidence {return false}
+    if lhs.remedy != rhs.remedy {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
 }
 
 nonisolated extension WireRecoveryPoint: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {

@@ -95,6 +95,29 @@ extension WireCheckReport.Status {
     }
 }
 
+extension WireFinding {
+    fileprivate init(_ finding: RecoveryFinding) {
+        self.init()
+        (code, subject, consequence) = (finding.code.rawValue, finding.subject, finding.consequence.rawValue)
+        (evidence, remedy) = (Self.bounded(finding.evidence), Self.bounded(finding.remedy))
+    }
+
+    /// A malformed finding still counts, but its subject must be safe to type.
+    fileprivate var finding: RecoveryFinding {
+        let known: RecoveryFinding.Code = RecoveryFinding.Code(rawValue: code) ?? .other
+        let isPlain: Bool = FindingPattern(rawValue: "other:\(subject)") != nil && !subject.hasSuffix("*")
+        return RecoveryFinding(
+            known,
+            encodedSubject: isPlain ? Self.bounded(subject) : "-",
+            Consequence(named: consequence),
+            Self.bounded(evidence),
+            remedy: Self.bounded(remedy)
+        )
+    }
+
+    private static func bounded(_ text: String) -> String { text.oneLine(atMost: ProtocolLimits.maxNoteLength) }
+}
+
 extension WireObservation: WireReadable {
     init(_ observation: Observation) {
         self.init()
@@ -106,6 +129,7 @@ extension WireObservation: WireReadable {
         omittedRecoveryPoints = UInt32(clamping: observation.recoveryPoints?.omitted ?? 0)
         skippedBackups = observation.recoveryPoints?.skipped?.map(WireSkippedBackup.init) ?? []
         notes = Self.bounded(observation.notes ?? [])
+        findings = observation.findings?.bounded.map(WireFinding.init) ?? []
     }
 
     /// A long note is dropped, not cut: half of its command may do something else.
@@ -121,6 +145,7 @@ extension WireObservation: WireReadable {
             took: try Field.requiredDuration(hasTook ? took : nil, "took"),
             figures: try Field.figures(figures, "figures")
         )
+        if !findings.isEmpty { observation.findings = findings.map(\.finding).bounded }
         if !notes.isEmpty { observation.notes = Self.bounded(notes) }
         if !recoveryPoints.isEmpty || !skippedBackups.isEmpty {
             observation.recoveryPoints = RecoveryPointList(

@@ -128,7 +128,8 @@ extension CheckReport {
             && hasBeenUp == older.hasBeenUp && badFor == nil && older.badFor == nil && latest.outcome == .passed
             && older.latest.outcome == .passed && latest.summary == older.latest.summary
             && latest.isWarning == older.latest.isWarning && latest.recoveryPoints == older.latest.recoveryPoints
-            && latest.notes == older.latest.notes && !latest.isAboutReplication && !older.latest.isAboutReplication
+            && latest.notes == older.latest.notes && latest.findings == older.latest.findings
+            && !latest.isAboutReplication && !older.latest.isAboutReplication
     }
 }
 

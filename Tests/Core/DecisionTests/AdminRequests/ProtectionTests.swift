@@ -10,6 +10,11 @@ import Testing
         return try cluster.readiness().notes
     }
 
+    private func findings(of cluster: Cluster) throws -> [String] {
+        cluster.run(for: .seconds(10))
+        return try cluster.readiness().obstacles.compactMap(\.finding?.id.rawValue)
+    }
+
     @Test func aCheckNoteIsShownOnceAndBlocksNothing() throws {
         let cluster = Cluster.withPostgres()
         let pages = cluster.pages.count
@@ -24,7 +29,7 @@ import Testing
         let cluster = Cluster.withPostgres()
         cluster.logs["a"]?[.archiving] = 1
         cluster.logs["b"]?[.archiving] = 0
-        #expect(try notes(of: cluster).joined().contains("archives WAL in a, but would not in b"))
+        #expect(try findings(of: cluster) == ["archiving-stops:main"])
     }
 
     @Test(arguments: [true, false]) func lostSynchronousReplicationIsReportedUntilRestored(wasSynchronous: Bool) throws
@@ -33,8 +38,8 @@ import Testing
         _ = cluster.ask(.move(MoveRequest(kind: .switchover, application: "app", target: nil, reason: "patch")))
         cluster.run(for: .seconds(10))
         cluster.logs = ["a": [.received: 5200, .timeline: 2], "b": [.end: 5200, .timeline: 2, .synchronous: 0]]
-        #expect(try notes(of: cluster).joined().contains("synchronously in a, but does not in b") == wasSynchronous)
+        #expect(try findings(of: cluster).contains("synchronous-lapsed:main") == wasSynchronous)
         cluster.logs["b"]?[.synchronous] = 1
-        #expect(try !notes(of: cluster).joined().contains("synchronously"))
+        #expect(try findings(of: cluster) == [])
     }
 }

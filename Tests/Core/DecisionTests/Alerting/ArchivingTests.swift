@@ -33,7 +33,10 @@ import Testing
 
     @Test func afterAMoveTheLapseIsReportedUntilItIsRepaired() throws {
         let cluster = Self.cluster(source: .on, target: .off)
-        _ = cluster.ask(.move(MoveRequest(kind: .switchover, application: "app", target: nil, reason: "patch")))
+        var move = MoveRequest(kind: .switchover, application: "app", target: nil, reason: "patch")
+        #expect(cluster.ask(.move(move))?.outcome == .refused)
+        move.overrides = [try #require(GateOverride(rawValue: "archiving-stops:main"))]
+        _ = cluster.ask(.move(move))
         cluster.run(for: .seconds(10))
         let lapse = "database main archives no WAL in b, where app is active: archive_mode is off"
         let end = try #require(cluster.pages.last { $0.title.contains("runs in b") })
@@ -44,7 +47,7 @@ import Testing
         ]
         cluster.run(for: .seconds(10))
         #expect(cluster.briefing?.wrong.contains { $0.hasPrefix(lapse) } == true)
-        cluster.logs["b"]?[.archiving] = 1
+        for region in ["a", "b"] as [RegionID] { cluster.logs[region]?[.archiving] = 1 }
         cluster.run(for: .seconds(2))
         #expect(cluster.briefing?.need == .nothing)
     }

@@ -193,7 +193,7 @@ import Testing
     }
 
     /// Freeze, plan and open executions are never overridden; every other gate only by its own option.
-    @Test(arguments: hindrances, GateOverride.allCases)
+    @Test(arguments: hindrances, GateOverride.gates)
     func anOverridePassesWhatItNames(blocker: GateBlocker, override: GateOverride) {
         var inputs = Self.open(Self.makeRequest([override]))
         blocker.put(&inputs)
@@ -204,7 +204,7 @@ import Testing
             case .readiness: blocker.gate == .readiness && inputs.target.databasesWithoutSource.isEmpty
             case .oldPrimary: !inputs.target.databasesWithoutSource.isEmpty
             case .unknownLoss: blocker.gate == .dataLoss && inputs.loss == nil
-            case .suspectBackup, .skew: false
+            case .suspectBackup, .skew, .finding: false
             }
         #expect(Gates.denials(inputs).isEmpty == (isNamed || passed.contains(blocker.gate)))
     }
@@ -255,7 +255,7 @@ import Testing
         let drill = FailoverCause.switchover(Attribution(by: "holdfast", reason: "", drill: "yearly"))
         let requests =
             [("not checked", Self.makeRequest()), ("`--accept-loss`", Self.makeRequest(accepting: .seconds(3600)))]
-            + GateOverride.allCases.map { ("`--override \($0.rawValue)`", Self.makeRequest([$0])) }
+            + GateOverride.gates.map { ("`--override \($0.rawValue)`", Self.makeRequest([$0])) }
         let rows = Self.hindrances.map { blocker in
             func passes(_ cause: FailoverCause) -> Bool {
                 var inputs = Self.open(cause)

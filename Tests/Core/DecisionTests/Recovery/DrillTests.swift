@@ -226,6 +226,20 @@ import Testing
         let view = try #require(cluster.drillView)
         #expect(cluster.pages.isEmpty && !view.isOverdue && view.passedAt == nil && cluster.proof == .notChecked)
         #expect(view.last?.verdict?.evidence.contains("verifies: true") == true)
+        #expect(try cluster.readiness().obstacles.contains { $0.finding?.code == .drillUnverified })
+    }
+
+    @Test func acceptedFindingsOfThePlanAndOfTheRunReachTheAgent() throws {
+        var plan = Plan.drilled()
+        plan.scenarios[1].runbook[0].action = Action(uses: "backup.test", with: ["region": "b", "backup": "main"])
+        plan.accepted = [try #require(FindingPattern(rawValue: "rows-omitted:shop.carts"))]
+        let cluster = Cluster.drilled(plan)
+        cluster.introduce("b1") { $0.hooks.append(BackupAction.test.hook(for: "main")) }
+        let shrunk = try #require(FindingPattern(rawValue: "data-shrunk:main"))
+        _ = cluster.ask(.drill("restore", application: "app", reason: "purged", accepting: [shrunk]))
+        cluster.run(for: .seconds(2))
+        let sent = cluster.agents["b1"]?.requests.last?.parameters[BackupAction.acceptedFindings]
+        #expect(sent == "rows-omitted:shop.carts,data-shrunk:main")
     }
 
     @Test func historyKeepsOnlyTheNewestRuns() throws {

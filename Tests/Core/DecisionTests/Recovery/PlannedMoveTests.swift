@@ -78,19 +78,6 @@ import Testing
         #expect(proposals == 0)
     }
 
-    @Test(arguments: ["a", "b"] as [RegionID]) func misconfiguredServerRefusesTheMove(region: RegionID) throws {
-        cluster.logs[region]?[.misconfigured] = 1
-        #expect(try answer { write(replicating: true) }.outcome == .refused)
-        #expect(proposals == 0)
-        #expect(try cluster.readiness().obstacles.contains { $0.code == .serverMisconfigured } == (region == "b"))
-        let notes = try cluster.readiness().notes
-        #expect(
-            notes.filter { $0.contains("is refused until") }.map { $0.hasSuffix("in \(region) is repaired") } == [true]
-        )
-        cluster.kill("a")
-        #expect(cluster.run(atMost: .seconds(30)) { cluster.activeRegion == "b" } != nil, "it holds no failover")
-    }
-
     @Test func standbyThatItsAgentCannotQueryIsNotReady() throws {
         var plan = Plan.postgres()
         plan.checks[plan.checks.count - 1].uses = "postgres.replication"
@@ -100,15 +87,6 @@ import Testing
             cluster.run(for: .seconds(10))
             #expect(try cluster.readiness().obstacles.contains { $0.code == .serverMisconfigured } == isLockedOut)
         }
-    }
-
-    @Test func repairThatAgentsSeeLateRefusesNoMove() throws {
-        let end = cluster.now + .seconds(7)
-        let answer = try answer {
-            cluster.logs["b"]?[.misconfigured] = cluster.now < end ? 1 : nil
-            write(replicating: true)
-        }
-        #expect(answer.outcome == .done && cluster.now >= end)
     }
 
     @Test func deniedDrillDoesNotKeepWritingToTheZone() throws {
@@ -125,13 +103,13 @@ import Testing
             )
         ]
         cluster.logs["a"]?[.testWrites] = 1
-        cluster.logs["b"]?[.misconfigured] = 1
+        cluster.logs["b"]?[.replayed] = 1
         cluster.apply(plan)
         cluster.run(for: .seconds(5))
         let before = cluster.dnsKeyProbes.count
         cluster.run(for: .seconds(70))
         #expect(proposals == 0 && cluster.dnsKeyProbes.count == before)
-        cluster.logs["b"]?[.misconfigured] = nil
+        cluster.logs["b"]?[.replayed] = nil
         _ = cluster.run(atMost: .seconds(30)) {
             write(replicating: true)
             return proposals == 1

@@ -50,7 +50,7 @@ extension RestoreInPlaceTests {
         let cluster = Self.suspicious()
         let denials = Self.denials(try Self.run(cluster, to: "small"))
         #expect(denials.map(\.code) == [.backupSuspect, .lossExceedsRPO] && denials.first?.override == .suspectBackup)
-        #expect(try Self.run(cluster, to: "cut") { $0.overrides = GateOverride.allCases }.outcome == .refused)
+        #expect(try Self.run(cluster, to: "cut") { $0.overrides = GateOverride.gates }.outcome == .refused)
         try Self.run(cluster, to: "small") {
             ($0.overrides, $0.acceptedLoss) = ([.suspectBackup, .readiness], .seconds(86_400))
         }

@@ -108,7 +108,7 @@ import Testing
     @Test(arguments: ["2001-01-01T00:00:00Z", "2099-01-01T00:00:00Z", "missing", "2023-11-14 22:00:00"])
     func anUnavailableRecoveryPointIsRefusedBeforeAnythingRuns(target: String) throws {
         let cluster = Self.cluster()
-        let answer = try Self.run(cluster, to: target) { $0.overrides = GateOverride.allCases }
+        let answer = try Self.run(cluster, to: target) { $0.overrides = GateOverride.gates }
         #expect(Self.denials(answer).map(\.gate) == [.readiness] && Self.ran(cluster).isEmpty)
     }
 

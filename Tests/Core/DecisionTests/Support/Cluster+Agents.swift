@@ -182,6 +182,7 @@ extension Cluster {
         }
         observation.lookback = lookbacks[check.check]
         observation.notes = checkNotes[check.subject]
+        if check.check == "lag" { observation.findings = findings[check.subject] }
         return isSeen && warning.contains(check.check) ? observation.warning("it ends soon") : observation
     }
 

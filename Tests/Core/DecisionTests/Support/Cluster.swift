@@ -56,6 +56,8 @@ final class Cluster {
     var warning: Set<CheckID> = []
     /// The notes of all checks about a region.
     var checkNotes: [RegionID: [String]] = [:]
+    /// What the check `lag` of each region finds.
+    var findings: [RegionID: [RecoveryFinding]] = [:]
     /// What checks of backups find.
     var backups = SimulatedBackups()
     /// How often each agent has probed other regions.

@@ -18,7 +18,6 @@ import Testing
         ("hook http.verify:fails:false http.verify", "confirmed 30s 0"),
         ("hook http.verify notify:fails", "confirmed 20s 0"),
         ("hook:fails http.verify", "confirmed 20s 0"),
-        ("hook http.verify hook:fails", "notChecked 20s 0"),
         ("hook http.verify hook:fails:false", "confirmed 20s 0"),
         ("hook manual:true", "confirmed 20s 0"),
         ("hook hook:true:fails", "refuted - 1"),
@@ -33,10 +32,12 @@ import Testing
     ])
     func onlyAPassedVerificationConfirmsARun(runbook: String, expected: String) {
         #expect(Self.result(of: runbook, as: .manual) == expected)
-        #expect(Self.result(of: runbook, as: .drill) == expected)
+        let isUnverified = expected.hasPrefix("notChecked") && runbook != "backup.test:undated"
+        #expect(Self.result(of: runbook, as: .drill) == (isUnverified ? expected.dropLast() + "1" : expected))
     }
 
     @Test(arguments: [
+        ("hook http.verify hook:fails", "notChecked 20s 0", "notChecked 20s 0"),
         ("hook hook:fails hook", "refuted - 1", "notChecked - 0"),
         ("hook hook:skipped", "refuted - 1", "notChecked 20s 0"),
         ("backup.test hook:fails", "refuted - 1", "notChecked - 0"),
@@ -58,6 +59,12 @@ import Testing
         #expect(Self.result(of: runbook, as: .manual) == expected)
     }
 
+    /// Each step takes 10 s, and the copy's data are 30 s older than the end of its restore.
+    @Test func theLossOfARestoreEndsAtTheSwitch() {
+        let runbook = "backup.restore hook hook hook backup.switch http.verify"
+        #expect(Self.view(of: runbook, as: .manual).judgement?.rpo.measured == .seconds(70))
+    }
+
     @Test(arguments: [
         ("hook http.verify dns.failover hook", "confirmed 30s 0"),
         ("hook http.verify hook", "confirmed 30s 0"),
@@ -69,7 +76,8 @@ import Testing
         #expect(Self.result(of: runbook, as: .manual, target: "b") == expected)
     }
 
-    private static func result(of runbook: String, as kind: ExecutionHeader.Kind, target: RegionID = "a") -> String {
+    private static func view(of runbook: String, as kind: ExecutionHeader.Kind, target: RegionID = "a") -> ExecutionView
+    {
         let words = runbook.split(separator: " ").map { $0.split(separator: ":").map(String.init) }
         var steps: [Step] = []
         for (index, word) in words.enumerated() {
@@ -101,7 +109,11 @@ import Testing
             for event in events(of: step.id, word, at: now) { execution.apply(.execution(event), at: now) }
         }
         execution.apply(.execution(.ended(execution: "e", outcome: .succeededWithFailures, reason: "")), at: now)
-        let view = execution.view(at: Moment(instant: Instant(sinceBoot: .zero), wall: now))
+        return execution.view(at: Moment(instant: Instant(sinceBoot: .zero), wall: now))
+    }
+
+    private static func result(of runbook: String, as kind: ExecutionHeader.Kind, target: RegionID = "a") -> String {
+        let view = view(of: runbook, as: kind, target: target)
         guard let judgement = view.judgement else { return "no judgement" }
         #expect(!judgement.rto.claim.isConfirmed || judgement.verification.isConfirmed)
         return

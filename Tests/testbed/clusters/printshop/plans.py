@@ -100,6 +100,7 @@ GREETING = """  greeting:
 
 drills:
   weekly-greeting: {scenario: greeting, every: 7d, blocked: [2026-01-01..2026-01-05]}
+accept: [drill-unverified:weekly-greeting]
 
 communications:"""
 

@@ -399,7 +399,7 @@ struct BriefingBuilder {
 
     /// What needs a repair, and is no node of the graph.
     var otherFaults: [String] {
-        monitoring.archivingLapses(of: state)
+        monitoring.archivingLapses(of: state).map(\.evidence)
             + otherIncidents.map {
                 "\($0.id): \($0.headline)\($0.subject.isLossOfService ? "" : $0.cause.map { ": \($0)" } ?? "")"
             }

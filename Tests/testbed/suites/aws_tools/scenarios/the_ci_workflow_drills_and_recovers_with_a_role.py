@@ -20,7 +20,7 @@ regions:
 scenarios:
   smoke:
     runbook:
-      - {id: note, uses: hook, with: {hook: note}}
+      - {id: note, uses: hook, with: {hook: note}, verifies: true}
   slow:
     runbook:
       - {id: hang, uses: hook, with: {hook: hang}, timeout: 15m}

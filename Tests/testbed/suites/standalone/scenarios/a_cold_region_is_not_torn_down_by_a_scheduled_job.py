@@ -14,7 +14,7 @@ scenarios:
       - {id: build, uses: hook, with: {region: "{{target}}", hook: note}}
   rehearsal:
     runbook:
-      - {id: build, uses: hook, with: {region: "{{target}}", hook: note}}
+      - {id: build, uses: hook, with: {region: "{{target}}", hook: note}, verifies: true}
       - {id: destroy, uses: hook, with: {region: "{{target}}", hook: note}, needs: build, teardown: true}
 drills:
   weekly: {scenario: rehearsal, rehearses: west, every: 7d}

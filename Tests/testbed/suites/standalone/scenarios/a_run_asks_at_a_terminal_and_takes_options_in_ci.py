@@ -26,7 +26,7 @@ scenarios:
       - {id: slow, uses: hook, with: {region: home, hook: slow}, timeout: 1h, retry: {attempts: 3}}
   test:
     runbook:
-      - {id: deploy, uses: hook, with: {region: home, hook: deploy, parameters: {what: test}}}
+      - {id: deploy, uses: hook, with: {region: home, hook: deploy, parameters: {what: test}}, verifies: true}
 drills:
   weekly: {scenario: test, every: 7d}
 """

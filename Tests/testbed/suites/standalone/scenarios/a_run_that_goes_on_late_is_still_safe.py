@@ -55,7 +55,7 @@ def run(laptop):
     expect(twice.process.wait() == DONE and laptop.lines("effects") == ["first", "second"], f"it goes on: {twice.last_words()}")
 
     printed = laptop.do(f"{RESTORE} --restore-only")
-    laptop.do(f"ls uploads.restored-* && {re.search('to delete it: (.*)', printed)[1]} && ! ls uploads.restored-*")
+    laptop.do(f"ls uploads.holdfast-* && {re.search('to delete it: (.*)', printed)[1]} && ! ls uploads.holdfast-*")
     by_hand = "holdfast agent backup restore uploads --config .holdfast/shop/agents/home/agent.json --to"
     laptop.type(f"{by_hand} '2026-11-23 08:15'").must_be(FAILED, "has no time zone")
     laptop.do(f'{by_hand} "$(date -R)"')

@@ -5,7 +5,7 @@ import re
 from testbed.services.postgres import DebianServer
 from testbed.suites.standalone.laptop import USER
 from testbed.support import programs
-from testbed.support.answer import DONE, REFUSED, expect
+from testbed.support.answer import DONE, FAILED, REFUSED, expect
 from testbed.support.tutorial import Tutorial
 
 SECONDS = 30
@@ -49,5 +49,9 @@ def run(laptop):
     laptop.write("dr.md", DOCUMENT)
     laptop.do("holdfast plan import dr.md --application shop --backups /var/backups/shop")
     laptop.do("holdfast ready shop.yaml")
-    laptop.type("holdfast drill run shop.yaml restore-test").must_be(DONE, "RTO", "RPO")
+    drill = "holdfast drill run shop.yaml restore-test"
+    laptop.type(drill).must_be(FAILED, "add queries", "--override not-compared:shop")
+    laptop.type(f"{drill} --override not-compared:shop").must_be(DONE, "accepted not-compared:shop")
+    laptop.write("shop.yaml", laptop.read("shop.yaml").replace("# queries:", "queries:"))
+    laptop.type(drill).must_be(DONE, "RTO", "RPO")
     laptop.do("grep -q shop.dump .holdfast/shop/reports/*.html")

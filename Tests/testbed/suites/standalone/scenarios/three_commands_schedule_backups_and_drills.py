@@ -62,7 +62,7 @@ def set_up(laptop):
     expect(laptop.file("shop.password").stat().st_mode & 0o077 == 0, "the password is private")
     # The default is in /var/tmp, which other tests share.
     edit(laptop, "shop.commands.yaml", "restore: {", "restore: {scratch: /var/lib/postgresql, ")
-    laptop.type(READY).must_be(DONE, "(files, main) are not being taken", "not run on this host yet", "holdfast schedule install shop.yaml")
+    laptop.type(READY).must_be(FAILED, "(files, main) are not being taken", "not run on this host yet", "schedule install shop.yaml")
     laptop.type(TICK).must_be(DONE, "shop-1 passed")
     expect("not being taken" not in laptop.do(READY), "ready has seen the schedule run")
     idle = laptop.type(TICK).must_be(DONE)
@@ -104,7 +104,7 @@ def install(laptop):
     laptop.do("mkdir -p /run/systemd/system && holdfast schedule install shop.yaml")
     expect("enable --now holdfast-schedule-shop.timer" in laptop.lines("calls"), "the timer is enabled")
     laptop.do("rm .holdfast/shop/schedule/record.json")
-    laptop.type(READY).must_be(DONE, "not run on this host yet", "systemctl status holdfast-schedule-shop.timer")
+    laptop.type(READY).must_be(FAILED, "not run on this host yet", "systemctl status holdfast-schedule-shop.timer")
     laptop.do(f"systemd-analyze verify {UNIT}.service {UNIT}.timer && cp shop.yaml staging.yaml")
     laptop.type("holdfast schedule remove staging.yaml").must_be(REFUSED, "another plan")
     laptop.do(f"holdfast schedule remove shop.yaml && test ! -e {UNIT}.timer && rm -r /run/systemd")

@@ -10,3 +10,7 @@ def servers(cluster: NamespaceCluster) -> None:
 def database(cluster: NamespaceCluster) -> None:
     cluster.servers.sql(cluster.servers.home, "CREATE PUBLICATION everything FOR ALL TABLES;"
                                               "SELECT pg_create_logical_replication_slot('debezium', 'pgoutput');", "shop")
+
+
+def files(cluster: NamespaceCluster) -> None:
+    cluster.plan.setdefault("accept", []).append("replication-stops:debezium")

@@ -12,3 +12,7 @@ def database(cluster: NamespaceCluster) -> None:
         CREATE TABLE "Orders 0" PARTITION OF orders FOR VALUES WITH (MODULUS 2, REMAINDER 0);
         CREATE TABLE "Orders 1" PARTITION OF orders FOR VALUES WITH (MODULUS 2, REMAINDER 1);
         CREATE UNLOGGED TABLE sessions AS SELECT 1 AS id;""", "shop")
+
+
+def files(cluster: NamespaceCluster) -> None:
+    cluster.plan.setdefault("accept", []).append("unlogged-table:shop.public.sessions")

@@ -12,3 +12,4 @@ def files(cluster: NamespaceCluster) -> None:
     servers = cluster.servers
     servers.set(servers.home, synchronous_standby_names=f'"{servers.version}/main"')
     servers.sql(servers.home, "SELECT pg_reload_conf()")
+    cluster.plan.setdefault("accept", []).extend(["synchronous-lapsed:main", "server-misconfigured:main.synchronous_standby_names"])

@@ -11,3 +11,7 @@ def database(cluster: NamespaceCluster) -> None:
         CREATE POLICY own ON orders USING (tenant = current_user);
         CREATE UNLOGGED TABLE sessions AS SELECT generate_series(1, 1000) AS number;
         CREATE MATERIALIZED VIEW totals AS SELECT count(*) FROM orders;""", "shop")
+
+
+def files(cluster: NamespaceCluster) -> None:
+    cluster.plan.setdefault("accept", []).append("unlogged-table:shop.public.sessions")
