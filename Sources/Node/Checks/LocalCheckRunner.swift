@@ -19,6 +19,7 @@ package struct LocalCheckRunner: CheckRunner {
     private let databases: [DatabaseName: any DatabaseDriver]
     let backups: [BackupName: BackupSet]
     private let scheduledBackups: [BackupName]
+    let protectedDatabases: [ProtectedDatabase]
     /// For how long a backup may stop each application.
     private let pauses: [ApplicationID: Duration]
     var coverage: BackupCoverage = .shared
@@ -62,6 +63,9 @@ package struct LocalCheckRunner: CheckRunner {
             $0[$1.key] = BackupSet($1.value.makeDriver(named: $1.key, databases: databases, over: web), in: directories)
         }
         scheduledBackups = backups.filter { $0.value.take?.every != nil }.keys.sorted()
+        protectedDatabases = backups.sorted { $0.key < $1.key }.compactMap {
+            ProtectedDatabase(of: $0.value, named: $0.key, among: databases, environment: environment)
+        }
         pauses = backups.values.reduce(into: [:]) { pauses, backup in
             guard let application = backup.take?.application, let compose = backup.compose, compose.stopsServices
             else { return }
@@ -121,7 +125,7 @@ package struct LocalCheckRunner: CheckRunner {
         case .postgres: await observeDatabase(of: check) { await $0.observeServer(for: check) }
         case .postgresReplication: await observeDatabase(of: check) { await $0.observeReplication(for: check) }
         case .filesReplication: await observeDirectory(of: check)
-        case .backup: await checkBackups(check)
+        case .backup: await checkBackupsAndSource(check)
         case .cloudWatchAlarm: await checkAlarm(check)
         case .cloudWatchMetric: await checkMetric(check)
         case .cloudWatchLogs: await searchLogs(check)
@@ -145,7 +149,20 @@ package struct LocalCheckRunner: CheckRunner {
     package func symptoms(of name: DatabaseName, checkIsFailing: Bool, quotesLogs: Bool, clients: ClientProbe) async
         -> [Symptom]
     {
-        await databases[name]?.symptoms(checkIsFailing: checkIsFailing, quotesLogs: quotesLogs, clients: clients) ?? []
+        async let missing: [Symptom] = missingDatabases(of: name)
+        let workload: [Symptom] =
+            await databases[name]?.symptoms(checkIsFailing: checkIsFailing, quotesLogs: quotesLogs, clients: clients)
+            ?? []
+        return await missing + workload
+    }
+
+    /// A symptom for each database that Holdfast backs up, and that its server no longer has. `nil` asks all servers.
+    package func missingDatabases(of server: DatabaseName? = nil) async -> [Symptom] {
+        var symptoms: [Symptom] = []
+        for database in protectedDatabases where server == nil || database.server.name == server {
+            if let symptom = await database.symptom() { symptoms.append(symptom) }
+        }
+        return symptoms
     }
 
     /// Call this every few seconds: the replication check reports what it has found.

@@ -86,9 +86,19 @@ extension LocalCheckRunner {
         check.with["service"]?.scalarText.flatMap { services[ServiceName($0)] }
     }
 
+    /// Intact backups are not enough: the next one needs its database.
+    func checkBackupsAndSource(_ check: AssignedCheck) async -> Observation {
+        let name: String? = check.with["backup"]?.scalarText
+        let source: ProtectedDatabase? = protectedDatabases.first { $0.backups.rawValue == name }
+        async let missing: RecoveryFinding? = source?.finding(of: check.check)
+        var observation: Observation = await checkBackups(check)
+        if let finding = await missing { observation.findings = (observation.findings ?? []) + [finding] }
+        return observation
+    }
+
     /// Whether the backups are as the plan demands. A missing or empty directory is the worst answer, and never a sign
     /// that no backups are needed (failure F6).
-    func checkBackups(_ check: AssignedCheck) async -> Observation {
+    private func checkBackups(_ check: AssignedCheck) async -> Observation {
         guard let name = check.with["backup"]?.scalarText else { return .notRun("the check names no backups") }
         let start = ContinuousClock.now
         // An answer that comes late does not count.

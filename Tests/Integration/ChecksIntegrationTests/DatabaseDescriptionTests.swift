@@ -43,6 +43,31 @@ import Testing
         #expect(unknown == description(nil))
     }
 
+    /// The login names another database on a self-hosted server, and the protected one on a hosted server.
+    @Test func aDroppedDatabaseIsReportedWithoutFailingTheServer() async throws {
+        let server = try PostgresServer()
+        let scratch = try Scratch()
+        var backup = BackupDefinition(directory: ConfiguredPath(scratch.path))
+        backup.restore = RestoreDefinition(database: #"it's\shop"#, replaces: "main")
+        backup.take = TakeDefinition()
+        let runners = [server.place(), server.place() + #" dbname='it\'s\\shop'"#].map {
+            LocalCheckRunner(
+                databases: ["main": DatabaseDefinition(dsnVariable: "DSN")],
+                backups: ["dumps": backup],
+                environment: ["DSN": $0]
+            )
+        }
+        let check = AssignedCheck.sample("backup", ["backup": "dumps"], id: "backups", timeout: .seconds(20))
+        try server.execute(#"CREATE DATABASE "it's\shop""#)
+        for runner in runners { #expect(await runner.missingDatabases().isEmpty) }
+        try server.execute(#"DROP DATABASE "it's\shop""#)
+        for runner in runners {
+            #expect(await eventually { await runner.missingDatabases(of: "main").map(\.impact) == [.outage] })
+            #expect(await eventually { await runner.run(check).findings?.map(\.consequence) == [.protectionGap] })
+            #expect(await runner.describe("main", of: "shop").takesWrites != false)
+        }
+    }
+
     /// No timeout of the server ends such a wait: for customers the database is down.
     @Test func commitsThatWaitForALostStandbyAreNoWrites() async throws {
         let server = try PostgresServer(settings: [

@@ -75,7 +75,10 @@ actor EmbeddedAgent {
         hasProbedSteps = true
         // A move has succeeded only when its target accepts writes.
         repeat {
-            hello.databases = await capabilities.describeDatabases()
+            async let databases: [DatabaseDescription] = capabilities.describeDatabases()
+            let missing: [Symptom] = await capabilities.checks.missingDatabases()
+            hello.databases = await databases
+            hello.symptoms = Array(missing.prefix(Symptom.maxCount))
             hasProbedDatabases = true
         } while (try? await Task.sleep(for: .seconds(2))) != nil
     }
