@@ -26,9 +26,7 @@ package struct CommandLineTool: Sendable {
                 try parsed.run()
                 return checkingOutput(code(.done))
             }
-            try CommandSyntax(of: arguments, in: HoldfastCommand.self)?.checkOptions(in: arguments).forEach(
-                environment.warn
-            )
+            try CommandSyntax(of: arguments, in: HoldfastCommand.self)?.checkOptions(in: arguments)
             var tool: CommandLineTool = self
             if !Self.verbatimCommands.contains(where: { arguments.starts(with: $0) }) {
                 tool.environment.context = CommandContext(root: HoldfastCommand.self, arguments: arguments)

@@ -156,7 +156,7 @@ private struct DrillRunCommand: MutatingCommand, StandaloneCommand {
 
     func run(standalone session: StandaloneSession) async throws(CommandFailure) {
         if let gate = overrides.flatMap(\.gates).first(where: { $0 != .readiness && GateOverride.gates.contains($0) }) {
-            session.environment.warn("--override \(gate.rawValue) has no effect on a drill")
+            throw CommandFailure(.usage, "--override \(gate.rawValue) does not apply to a drill; remove it")
         }
         try await StandaloneRun(
             session: session,

@@ -197,7 +197,7 @@ private struct PlanCheckCommand: RunnableCommand {
     @OptionGroup var output: OutputOptions
 
     func run(in environment: CommandEnvironment) async throws(CommandFailure) {
-        if !live { connection.warnIfGiven(in: environment) }
+        if !live { try connection.requireNone() }
         let findings = try PlanFindings(file: file, isStandalone: live ? false : nil)
         guard live, !findings.hasErrors else {
             return try findings.report(on: file, to: environment, as: output.output)
@@ -406,7 +406,7 @@ private struct PlanRenderCommand: RunnableCommand {
     @OptionGroup var output: OutputOptions
 
     func run(in environment: CommandEnvironment) async throws(CommandFailure) {
-        if !live { connection.warnIfGiven(in: environment) }
+        if !live { try connection.requireNone() }
         let findings = try PlanFindings(file: file)
         guard let plan = findings.plan, !findings.hasErrors else {
             throw CommandFailure(.failed, "\(file) has errors:\n\(findings.errors)")
@@ -452,7 +452,8 @@ private struct PlanReviewCommand: MutatingCommand {
 }
 
 extension ConnectionOptions {
-    fileprivate func warnIfGiven(in environment: CommandEnvironment) {
-        if !controllers.isEmpty { environment.warn("--controller has no effect without --live") }
+    fileprivate func requireNone() throws(CommandFailure) {
+        guard let option = givenOption else { return }
+        throw CommandFailure(.usage, "\(option) needs --live; add that, or remove \(option)")
     }
 }

@@ -80,33 +80,20 @@ package struct CommandSyntax: Sendable {
         return found
     }
 
-    /// The parser keeps only the last value of a repeated option, which wrappers use to override their defaults.
-    ///
-    /// - Returns: a warning for each value that has no effect.
-    /// - Throws: if such a value decides what the command changes.
-    package func checkOptions(in words: [String]) throws(ValidationError) -> [String] {
+    /// Rejects what the parser would accept and lose, such as the first value of a repeated option.
+    package func checkOptions(in words: [String]) throws(ValidationError) {
         var seen: [String: String] = [:]
-        var warnings: [String] = []
         for case ("--input", let value?) in options(in: words) where value.unicodeScalars.contains("\u{FFFD}") {
             throw ValidationError("--input \(value.prefix { $0 != "=" }) is not valid UTF-8; encode it with base64")
         }
         for (name, value) in options(in: words) where option(name)?.isRepeating == false {
             let opposite: String = name.hasPrefix("--no-") ? "--\(name.dropFirst(5))" : "--no-\(name.dropFirst(2))"
-            if seen[opposite] != nil { warnings.append("\(name) overrides the earlier \(opposite)") }
+            guard seen[opposite] == nil else { throw ValidationError("\(name) contradicts \(opposite); remove one") }
             if value == "", name == "--config" || name == "--state-dir" {
-                warnings.append("\(name) is empty; check for an unset shell variable")
+                throw ValidationError("\(name) is empty; check for an unset shell variable")
             }
             guard let earlier = seen.updateValue(value ?? "", forKey: name), earlier != value ?? "" else { continue }
-            guard !Self.decisive.contains(name) else {
-                throw ValidationError("\(name) is given twice, but takes one value; remove one")
-            }
-            warnings.append("\(name) is given twice; using the last value")
+            throw ValidationError("\(name) is given twice, but takes one value; remove one")
         }
-        return warnings
     }
-
-    private static let decisive: Set<String> = [
-        "--accept-loss", "--active", "--alias", "--at-least", "--copy", "--keep", "--prefix", "--role", "--since",
-        "--source-stopped", "--to",
-    ]
 }

@@ -15,9 +15,7 @@ extension AsyncParsableCommand {
         do {
             var command = try parseAsRoot(arguments)
             let words: [String] = arguments ?? Array(CommandLine.arguments.dropFirst())
-            for warning in try CommandSyntax(of: words, in: self)?.checkOptions(in: words) ?? [] {
-                StandardError.write("warning: \(warning)")
-            }
+            try CommandSyntax(of: words, in: self)?.checkOptions(in: words)
             if var program = command as? any AsyncParsableCommand {
                 try await program.run()
             } else {

@@ -23,7 +23,7 @@ struct InvocationTests {
         "another holdfast is using /etc/holdfast status", "holdfast ready shop.yaml", "holdfast-agent backup list main",
     ])
     func printedCommandsNameTheSameCluster(text: String) {
-        let arguments = ["status", "--config=x", "--config=a b", "--controller", "c", "--output", "text"]
+        let arguments = ["status", "--config=a b", "--controller", "c", "--output", "text"]
         let context = CommandContext(root: HoldfastCommand.self, arguments: arguments)
         let line = StyledText(text.replacing("@", with: ""))
         #expect(line.completed(for: context).plain == text.replacing("@", with: " --config 'a b' --controller c"))
@@ -92,16 +92,17 @@ struct InvocationTests {
 
     @Test(arguments: [
         ("failover shop --reason x --to a --to=b", "Error: --to is given twice"),
-        ("failover shop --reason x --follow --no-follow", "warning: --no-follow overrides"),
-        ("agents --region a --region b", "warning: --region is given twice"),
+        ("failover shop --reason x --follow --no-follow", "Error: --no-follow contradicts --follow"),
+        ("agents --region a --region b", "Error: --region is given twice"),
         ("token add ci --for 1d --role look --may act", "Error: --role is given twice"),
-        ("ready ./shop.yaml --config cluster.yaml", "warning: --config has no effect"),
+        ("ready ./shop.yaml --config cluster.yaml", "remove --config"),
+        ("plan render shop.yaml --config cluster.yaml", "--config needs --live"),
         ("run ./shop.yaml go --input a=caf\u{FFFD}", "--input a is not valid UTF-8"),
         ("report INC-1 --html --invitation", "different formats"),
         ("run ./shop.yaml go --junit a --report a", "the same file"),
     ])
-    func optionThatWouldBeIgnoredIsRefusedOrNamed(line: String, message: String) async throws {
+    func optionThatWouldBeIgnoredIsAUsageError(line: String, message: String) async throws {
         let run = await (try Bench()).run(Self.words(line))
-        #expect(run.error.contains(message), "\(run.error)")
+        #expect(run.code == 2 && run.error.contains(message), "\(run.error)")
     }
 }

@@ -39,7 +39,7 @@ package enum Lint {
     static let rules: [any LintRule] = [
         // Whether names, kinds and parameters are valid.
         NameRule(), DuplicateRule(), RoleRule(), KindRule(), ParameterRule(), ReferenceRule(), CycleRule(),
-        TemplateRule(), EndpointRule(), ConditionRule(), OutputRule(), InputRule(), WaitRule(),
+        TemplateRule(), EndpointRule(), ConditionRule(), OutputRule(), InputRule(), WaitRule(), InertParameterRule(),
         // Whether verdicts on regions are reliable.
         PositiveTimeRule(), LeaseTimingRule(), DetectionTimingRule(), CheckRule(), DatabaseCheckRule(),
         KubernetesCheckRule(), TriggerRule(),

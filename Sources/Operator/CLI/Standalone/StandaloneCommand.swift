@@ -30,14 +30,11 @@ extension StandaloneCommand {
     func planFile(in environment: CommandEnvironment) throws(CommandFailure) -> String? {
         let file: String? = namedOrUsedPlan(in: environment)
         guard file != nil || standalone.stateDir == nil else { throw .standaloneOnly }
-        guard file == nil || connection.controllers.isEmpty else {
+        if file != nil, let option = connection.givenOption {
             throw CommandFailure(
                 .usage,
-                "a plan file runs without a cluster; remove --controller, or name the application instead"
+                "a plan file runs without a cluster; remove \(option), or name the application instead"
             )
-        }
-        if let file, let option = connection.givenOption {
-            environment.warn("\(option) has no effect: \(file) runs standalone, without a cluster")
         }
         return file
     }

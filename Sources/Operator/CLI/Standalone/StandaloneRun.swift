@@ -215,11 +215,14 @@ struct StandaloneRun {
         announce(isMove: scenario.movesRegion)
         let isInPlace: Bool =
             !scenario.movesRegion && !state.plan.drills.contains { $0.scenario == scenario.id && $0.rehearses != nil }
+        let isPlanned: Bool =
+            state.unfinishedMove == nil
+            && (scenario.waitsForLastWrite || ["switchover", "failback"].contains(scenario.id.rawValue))
+        if isPlanned, scenario.movesRegion { try refuseDowntimeLimit(of: scenario) }
         try await requireOwnership(
             for: job == .scenario(scenario.id, restoreOnly: true) ? scenario.runbook.untilRestored : scenario.runbook,
             isInPlace: isInPlace,
-            isPlanned: state.unfinishedMove == nil
-                && (scenario.waitsForLastWrite || ["switchover", "failback"].contains(scenario.id.rawValue)),
+            isPlanned: isPlanned,
             state
         )
         // In a region that the application has left, only those backups count that the active one lists too.
@@ -411,6 +414,15 @@ struct StandaloneRun {
                 "\(input.variable) is set, but only secret inputs are read from the environment; add --input \(input.id)=VALUE, or unset it"
             )
         }
+    }
+
+    /// Only controllers roll a move back. A failover is never rolled back, so the key must not delay one.
+    private func refuseDowntimeLimit(of scenario: Scenario) throws(CommandFailure) {
+        guard let limit = scenario.maxDowntime, !overrides.contains(.readiness) else { return }
+        throw CommandFailure(
+            .refused,
+            "\(scenario.id) has max_downtime: \(limit.text), but a standalone move is never rolled back; remove that key, or add --override readiness"
+        )
     }
 
     private func requireOwnership(

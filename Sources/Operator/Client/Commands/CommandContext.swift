@@ -23,8 +23,7 @@ package struct CommandContext: Sendable {
         let names: [String] = syntax.isPKI ? ["--dir"] : syntax.connects ? Self.connectionOptions : []
         let given: [(name: String, value: String?)] = syntax.options(in: arguments)
         let options: [String] = given.compactMap { name, value in
-            let isInEffect: Bool = name == "--controller" || given.last(where: { $0.name == name })?.value == value
-            guard names.contains(name), isInEffect, let value else { return nil }
+            guard names.contains(name), let value else { return nil }
             return "\(name)\(value.hasPrefix("-") ? "=" : " ")\(ShellText.word(value))"
         }
         guard !options.isEmpty else { return nil }

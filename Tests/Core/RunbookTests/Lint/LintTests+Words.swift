@@ -59,6 +59,11 @@ extension LintTests {
             "hook: warm, parameters: {a-b: 1}}",
             "error wrong-parameter \(runbook)[0].with.parameters"
         ),
+        LintSample(
+            "uses: webhook, with: {",
+            "uses: slack, with: {url_file: /etc/slack, ",
+            "error inert-parameter communications.channels.on-call.with.url"
+        ),
         LintSample("server: ns.example.net", "server: [a, b]", "error wrong-parameter dns.public.with.server"),
         LintSample("192.0.2.2", alias, "error wrong-value dns.public.records[0].values.west"),
         LintSample(

@@ -5,6 +5,7 @@ extension FindingCode {
     package static let missingParameter: FindingCode = "missing-parameter"
     package static let unknownParameter: FindingCode = "unknown-parameter"
     package static let wrongParameter: FindingCode = "wrong-parameter"
+    package static let inertParameter: FindingCode = "inert-parameter"
     package static let wrongEndpoint: FindingCode = "wrong-endpoint"
 }
 
@@ -73,6 +74,35 @@ struct ParameterRule: LintRule {
             let advice = parameter.type.advice(instead: value.scalarText ?? "").map { "; \($0)" } ?? ""
             let message = "\(name) (\(parameter.meaning)) must be \(parameter.type.text)\(advice)"
             return Finding(.error, .wrongParameter, at: path, message)
+        }
+    }
+}
+
+/// Some parameters apply only together with others. Alone, they would promise something that nothing does.
+struct InertParameterRule: LintRule {
+    func findings(in context: LintContext) -> [Finding] {
+        context.uses.flatMap { use in
+            use.sortedParameters.compactMap { name, value, path -> Finding? in
+                guard use.entry?.parameter(name) != nil, value != .flag(false),
+                    let need = unmetNeed(of: name, in: use, context.plan)
+                else { return nil }
+                return Finding(.error, .inertParameter, at: path, "\(name) applies only \(need); remove it")
+            }
+        }
+    }
+
+    private func unmetNeed(of name: String, in use: LintUse, _ plan: Plan) -> String? {
+        let given: Parameters = use.parameters
+        switch name {
+        case "hang_timeout" where given[CheckKind.superviseParameter] == nil: return "with supervise"
+        case "at_least" where given["promotion_token"] != nil: return "without promotion_token"
+        case "url" where use.name == ChannelKind.slack.rawValue && given["token_file"] == nil: return "with token_file"
+        case "trust_file", "certificate_days_left":
+            return given.text("url")?.lowercased().hasPrefix("http://") == true ? "to an https URL" : nil
+        case "ends":
+            let channel: Channel? = plan.communications.channels.first { $0.id.rawValue == given.text("channel") }
+            return (channel?.uses.kind ?? .statusPage) == .statusPage ? nil : "to a statuspage channel"
+        case _: return nil
         }
     }
 }
