@@ -44,6 +44,7 @@ package struct ComposeBackups: BackupDriver {
                 guard var facts = backup.facts(for: ComposeSource(site: site, restic: restic), condition: .intact)
                 else { return nil }
                 ExpectedMounts.review(&facts, of: backup)
+                facts.findings += CoverageGap.all(in: backup[CoverageGap.key]).map { $0.finding(in: name.rawValue) }
                 return facts
             }
         )
@@ -96,7 +97,7 @@ package struct ComposeBackups: BackupDriver {
         let untested: [String] = IsolatedModel(record.manifest, untested: site.definition.untested ?? []).untested
         if !untested.isEmpty { warnings.insert("not tested: \(untested.joined(separator: ", "))", at: 0) }
         if request.queries.isEmpty, site.definition.checks?.contains(where: { $0.contains != nil }) != true {
-            warnings.append("nothing has read its data: add a page with contains to \(site.setting).checks")
+            context.print("nothing has read its data: add a page with contains to \(site.setting).checks")
         }
         var restored = RestoredCopy(
             connection: record.staging.areas.map { "\($0)/\(Staging.Tree.copy)" }.joined(separator: ", ")

@@ -4,7 +4,7 @@ import Host
 import Ports
 
 /// A lost mount looks like deleted files, and retention would expire the last backups that have them. So each manifest
-/// names the mounts with data, and those of its predecessor that are now empty directories.
+/// names the mounts with data, and those of its predecessor that are now ordinary directories.
 package struct ExpectedMounts {
     private let roots: [Directory]
     private let omitted: [Directory]
@@ -17,19 +17,22 @@ package struct ExpectedMounts {
     /// For the manifest of the set's next backup.
     package func facts(for name: BackupName, in restic: Restic) async throws(PortError) -> [String: String] {
         let backups: [ResticBackup] = try await restic.backups(of: name, within: CommandLimits.day)
-        let recorded: String = backups.last { $0.point != nil }?[Self.mountsKey] ?? ""
+        let previous: ResticBackup? = backups.last { $0.point != nil }
+        let recorded: String = previous?[Self.mountsKey] ?? ""
+        let host: String = TextFile.read("/proc/sys/kernel/hostname")?.trimmed ?? ""
         let mounted: Set<Directory> = Set(Mount.all().map { Directory(path: $0.point) }.filter(isRelevant))
         var (expected, lost): ([String], [String]) = ([], [])
         var facts: [String: String] = [:]
+        var replaced: [Directory] = Self.points(in: previous?[Self.replacedKey] ?? "")
         for point in mounted {
             // A disk may have only other applications' files.
             let saved: [Directory] = roots.contains { $0.contains(point) } ? [point] : roots.filter(point.contains)
             if await Self.hasData(saved) != false { expected.append(point.path) }
         }
-        for point in recorded.split(separator: Self.separator).map({ Directory(path: String($0)) })
-        where isRelevant(point) && !mounted.contains(point) && point.exists {
+        func isUnmounted(_ point: Directory) -> Bool { isRelevant(point) && !mounted.contains(point) && point.exists }
+        for point in Self.points(in: recorded) where isUnmounted(point) {
             if await Self.hasData([point]) == true {
-                facts[Self.replacedKey] = point.path
+                replaced.append(point)
             } else {
                 lost.append(point.path)
             }
@@ -37,6 +40,10 @@ package struct ExpectedMounts {
         let all: [String] = (expected + lost).sorted()
         if !all.isEmpty { facts[Self.mountsKey] = all.joined(separator: Self.separator) }
         facts[Self.unmountedKey] = lost.first
+        // A host that has taken over may have other disks.
+        replaced = (previous?[Self.hostKey] ?? host) == host ? replaced.filter(isUnmounted) : []
+        if !replaced.isEmpty { facts[Self.replacedKey] = replaced.map(\.path).unique.joined(separator: Self.separator) }
+        if !facts.isEmpty { facts[Self.hostKey] = host }
         return facts
     }
 
@@ -46,9 +53,20 @@ package struct ExpectedMounts {
             facts.doubt =
                 "the mount point \(point) was empty; mount it again or, if that is intended, write a file there"
         }
-        if let point = backup[replacedKey] {
-            facts.addWarning("\(point) was no longer a mount point; unless you moved its data, mount it again")
+        for point in points(in: backup[replacedKey] ?? "") {
+            facts.findings.append(
+                RecoveryFinding(
+                    .dataNotBackedUp,
+                    "\(backup.setName)\(point)",
+                    "\(point) was no longer a mount point, so \(backup.name) lacks the files of that disk",
+                    remedy: "unless you moved its data, mount it again, and take a new backup"
+                )
+            )
         }
+    }
+
+    private static func points(in fact: String) -> [Directory] {
+        fact.split(separator: separator).map { Directory(path: String($0)) }
     }
 
     private func isRelevant(_ point: Directory) -> Bool {
@@ -66,10 +84,7 @@ package struct ExpectedMounts {
     private static let mountsKey: String = "mounts"
     private static let unmountedKey: String = "unmounted"
     private static let replacedKey: String = "replaced_mount"
+    private static let hostKey: String = "mounts_host"
     /// No normalised path contains it.
     private static let separator: String = "//"
-}
-
-extension BackupFacts {
-    mutating func addWarning(_ text: String) { warning = warning.map { "\($0); \(text)" } ?? text }
 }

@@ -214,7 +214,7 @@ package final class FileBackups: BackupDriver {
     private static let maxLinkListSize: Int = 1 << 20
 
     package func rehearseSwitch(to copy: RestoredCopy, _ context: StepContext) async throws(PortError) -> Bool {
-        try await copy.passesRehearsal(in: context) { () async throws(PortError) -> Void in
+        try await passesRehearsal(of: copy, in: context) { () async throws(PortError) -> Void in
             try await places(of: copy, context).rehearse(with: copy.details["identity"] ?? "")
         }
     }
@@ -281,10 +281,14 @@ package final class FileBackups: BackupDriver {
     }
 }
 
-extension RestoredCopy {
-    /// Runs the rehearsal of a switch. Its failure is only a warning, unless the detail `switches` says that the plan
-    /// relies on the switch.
-    package func passesRehearsal(in context: StepContext, _ rehearse: () async throws(PortError) -> Void)
+extension BackupDriver {
+    /// Runs the rehearsal of a switch. Its failure is a finding, or an error if the copy's detail `switches` says that
+    /// the plan relies on the switch.
+    package func passesRehearsal(
+        of copy: RestoredCopy,
+        in context: StepContext,
+        _ rehearse: () async throws(PortError) -> Void
+    )
         async throws(PortError) -> Bool
     {
         do throws(PortError) {
@@ -292,8 +296,8 @@ extension RestoredCopy {
             return true
         } catch {
             let message: String = "a switch would fail: \(error.message)"
-            if details["switches"] == "true" || Task.isCancelled { throw PortError(error.code, message) }
-            context.print("warning: \(message)")
+            if copy.details["switches"] == "true" || Task.isCancelled { throw PortError(error.code, message) }
+            await reportSwitchDefect(error.message, context)
             return false
         }
     }

@@ -85,6 +85,11 @@ package struct MySQLBackups: BackupDriver {
         }
     }
 
+    package func isReplica() async -> Bool {
+        let servers: MySQLServers = await production()
+        return (try? await servers.isReplica()) == true
+    }
+
     package func profileProduction() async throws(PortError) -> DataProfile? {
         let servers: MySQLServers = await production()
         guard try await servers.state() != .down else { return nil }
@@ -128,7 +133,7 @@ package struct MySQLBackups: BackupDriver {
             return try await method.doubts(request)
         } catch {
             if request.precedesSwitch { return ["the switch would fail: \(error.message)"] }
-            context.print("warning: a switch would fail: \(error.message)")
+            await reportSwitchDefect(error.message, context)
             return []
         }
     }
@@ -169,7 +174,7 @@ package struct MySQLBackups: BackupDriver {
     }
 
     package func rehearseSwitch(to copy: RestoredCopy, _ context: StepContext) async throws(PortError) -> Bool {
-        try await copy.passesRehearsal(in: context) { () async throws(PortError) -> Void in
+        try await passesRehearsal(of: copy, in: context) { () async throws(PortError) -> Void in
             try await exchange(locate(copy.details, context), copy.details).rehearse()
         }
     }

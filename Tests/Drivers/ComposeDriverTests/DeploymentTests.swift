@@ -65,8 +65,15 @@ struct DeploymentTests {
     func dataOutsideTheProjectIsReportedWithoutItsValue(key: String, value: String, isExternal: Bool) {
         let web = Deployment.Service(named: "web", ["environment": .object([key: .text(value)])])
         let manifest = Manifest(of: [web, Deployment.Service(named: "db", ["container_name": "site-db"])])
-        let expected: [String] = isExternal ? ["the data that \(key) of web names"] : []
+        let expected: [CoverageGap] = isExternal ? [CoverageGap(kind: .external, service: "web", place: key)] : []
         #expect(manifest.deployment.externalData == expected)
+    }
+
+    @Test func eachPlaceOutsideTheVolumesIsOneFinding() {
+        let changes = ["A /app/uploads/1", "A /app/uploads/a/2", "C /srv/a:b.db", "A /tmp/x.db", "A /app/main.pyc"]
+        let fact = CoverageGap.fact(for: Deployment.Service(named: "web").unsavedData(among: changes))
+        let found: [String] = CoverageGap.all(in: fact).map { $0.finding(in: "app").id.rawValue }
+        #expect(found == ["data-not-backed-up:app/web/app/uploads", "data-not-backed-up:app/web/srv/a%3Ab.db"])
     }
 
     @Test(arguments: [

@@ -39,18 +39,15 @@ import Testing
         _ = try site.query("CREATE EXTENSION citext; \(table)", at: "postgres")
         try site.backUp("pg_dump -Fc -f one postgres")
         let backups = try site.backups(database: "postgres")
-        let finding = "omits rows of the extension tables postgres.public.queue:"
-        let copy = try await site.restore(backups)
-        #expect(copy.warnings?.joined().contains(finding) == true)
+        let finding = "rows-omitted:postgres.public.queue"
+        #expect(try await site.findings(ofRestoring: backups) == [finding])
 
         // The restore now creates the table with its row, as an extension's script would.
         let script: String = ShellText.word("SET search_path = public; \(table);")
         try site.backUp("rm one; pg_dump postgres | sed '/^CREATE EXTENSION/a '\(script) >two")
-        let seeded = try await site.restore(backups, as: "b")
-        #expect(seeded.warnings?.joined().contains("extension tables") != true)
+        #expect(try await site.findings(ofRestoring: backups, as: "b") == [])
         try site.server.execute("INSERT INTO queue VALUES (2)")
-        let behind = try await site.restore(backups, as: "c")
-        #expect(behind.warnings?.joined().contains(finding) == true)
+        #expect(try await site.findings(ofRestoring: backups, as: "c") == [finding])
     }
 
     @Test(arguments: ["pg_dump --clean | gzip >one", "pg_dump -Fd -f one", "pg_dump -Ft | xz >one"])

@@ -99,13 +99,21 @@ import Testing
         #expect(try shop("CREATE TABLE new (); SHOW search_path; SHOW work_mem") == "public, sales\n7MB")
     }
 
-    @Test func provisionedEncodingAndRoleSettingsAreReported() async throws {
+    @Test func provisionedEncodingAndRoleSettingsAreFoundBeforeTheSwitch() async throws {
         try shop("ALTER ROLE app SET timezone = 'Asia/Tokyo'")
         try site.backUp("pg_dumpall >one; dropdb shop; createdb -T template0 -E LATIN1 -l C shop")
         try site.server.execute("ALTER ROLE app RESET ALL")
-        try await recover()
-        #expect(site.host.printed.text.contains("keeps the encoding and locale LATIN1/C/C"))
-        #expect(site.host.printed.text.contains("lack the backup's TimeZone"))
+        let found = try await site.findings(ofRestoring: site.backups(database: "shop"))
+        #expect(found == ["setting-differs:app.TimeZone", "setting-differs:shop.encoding"])
+    }
+
+    @Test func settingThatOnlyTheDumpHasIsAFinding() async throws {
+        try shop("ALTER DATABASE shop SET work_mem = '7MB'")
+        try site.server.execute("ALTER DATABASE shop SET holdfast.fence = 'app'")
+        try site.backUp("pg_dump -Fc shop >one")
+        try site.server.execute("ALTER DATABASE shop RESET ALL")
+        let found = try await site.findings(ofRestoring: site.backups(database: "shop"))
+        #expect(found == ["setting-differs:shop.work_mem"])
     }
 
     @Test func firstDrillFindsAnOmittedTable() async throws {

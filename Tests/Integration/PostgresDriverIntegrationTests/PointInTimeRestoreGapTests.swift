@@ -56,7 +56,7 @@ import Testing
     @Test func unloggedRowsFailTheDrillUntilTheyAreIgnored() async throws {
         try site.server.execute("CREATE UNLOGGED TABLE carts AS SELECT 1")
         try site.backUp()
-        await site.expectRefusal("unlogged tables postgres.public.carts") { try await site.drill(site.backups()) }
+        await site.expectRefusal("unlogged-table:postgres.public.carts") { try await site.drill(site.backups()) }
         #expect(try await BackupSet(site.backups(), in: site.host.directories).catalog().skipped == [])
         try await site.drill(site.backups(), ignoring: ["*.carts"])
     }

@@ -129,6 +129,13 @@ final class RestoreSite {
         )
     }
 
+    /// What a restore finds before any switch.
+    func findings(ofRestoring backups: PostgresBackups, as copy: String = "a") async throws -> [String] {
+        let preparation = CopyPreparation(backups, RestoreOptions(), context(copy))
+        let restored = try await preparation.restore(preparation.plan())
+        return (restored.findings ?? []).map(\.id.rawValue)
+    }
+
     func drill(
         _ backups: PostgresBackups,
         _ queries: String...,

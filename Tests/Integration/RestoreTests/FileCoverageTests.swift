@@ -20,7 +20,9 @@ struct FileCoverageTests {
         try await host.sh("tar -cf backups/1.tar \(members); touch -d '1 hour ago' backups/1.tar")
     }
 
-    private func comparison() async throws -> String { try await host.succeed("test")["comparison"] ?? "" }
+    private func comparison(_ options: String = "") async throws -> String {
+        try await host.succeed("test \(options)")["comparison"] ?? ""
+    }
 
     private func notes() async throws -> String {
         let backups = BackupSet(try host.definition.makeDriver(named: "main"), in: host.directories)
@@ -115,9 +117,11 @@ struct FileCoverageTests {
         try await host.sh("touch data/disk/1")
         try await backUp("--one-file-system data")
         #expect(try await notes().contains("mounted at disk"))
-        #expect(try await comparison().contains("mounted at disk"))
+        // No switch can replace a directory that contains a mount point.
+        let accepting = "--override server-misconfigured:main"
+        #expect(try await comparison(accepting).contains("mounted at disk"))
         try await backUp()
-        #expect(try await comparison() == matches)
+        #expect(try await comparison(accepting) == matches)
     }
 
     @Test(arguments: [

@@ -52,6 +52,18 @@ struct SuspectCopyTests {
         }
     }
 
+    @Test func drillFailsIfASwitchWouldFail() async throws {
+        try await TestedSource.tar.withHost { host throws in
+            let tar: TestedSource = .tar
+            try await host.sh("\(tar.write("day1")); mkdir data/disk; \(tar.backUp(day: 1))")
+            let disk = try SmallDisk(at: host.scratch.file("data/disk"), size: "1m")
+            defer { disk.remove() }
+            await host.fail("test", with: "--override server-misconfigured:main")
+            try await host.succeed("test --override server-misconfigured:main")
+            try await host.succeed("restore")
+        }
+    }
+
     @Test func onlyAnOperatorAcceptsThatProductionHasShrunk() async throws {
         try await withHost { host throws in
             try await host.sh("rm -r data/cache data/large; \(TestedSource.tar.backUp(day: 3))")

@@ -21,7 +21,7 @@ extension TakeTests {
         await host.fail("take --init", with: "is missing")
     }
 
-    @Test func ownerWithAnotherIDIsReported() async throws {
+    @Test func ownerWithAnotherIDFailsTheDrill() async throws {
         try configure("allow_local: true")
         try await host.sh("chown daemon data/value")
         _ = try await take("--init")
@@ -29,7 +29,7 @@ extension TakeTests {
         try await host.sh(
             "\(restic("east")) tag --tag owners=1:daemon --remove owners=1:daemon --add owners=1:nobody; rm -r state"
         )
-        #expect(try await host.succeed("test").text.contains("UID 1, which is not nobody"))
+        await host.fail("test", with: "--override attributes-lost:main.nobody")
     }
 
     @Test func symbolicLinkIsRestoredExactlyOrReported() async throws {
@@ -59,9 +59,10 @@ extension TakeTests {
         #expect(judgement.points.map(\.backup) == [complete])
         #expect(judgement.problems.joined().contains("the mount point \(home)/data/volume was empty"))
         try await host.sh("echo moved >data/volume/README")
-        _ = try await take()
-        #expect(try await judge().notes.joined().contains("was no longer a mount point"))
-        #expect(try await judge().problems == [])
+        for _ in 1...2 { _ = try await take() }
+        let later = try await judge()
+        #expect(later.findings.map(\.id.rawValue) == ["data-not-backed-up:main\(home)/data/volume"])
+        #expect(later.problems == [])
     }
 
     @Test func restoredFilesDoNotInheritTheACLOfTheirParent() async throws {
@@ -78,11 +79,16 @@ extension TakeTests {
         #expect(try await !host.sh("ls -ld data data/value").contains("+"))
     }
 
-    @Test func sqliteDatabaseAmongFilesGetsAWarning() async throws {
+    @Test func onlyASQLiteDatabaseWrittenDuringTheBackupIsAFinding() async throws {
         try configure("every: 1d")
-        try await host.sh("sqlite3 data/app.db 'CREATE TABLE notes (text)'")
+        try await host.sh("for name in app idle; do sqlite3 data/$name.db 'CREATE TABLE notes (text)'; done")
+        let write = "sqlite3 \(home)/data/app.db 'INSERT INTO notes VALUES (1)'"
+        _ = try host.scratch.script("bin/restic", #"[ "$1" != backup ] || \#(write); exec /usr/bin/restic "$@""#)
         _ = try await take("--init")
-        #expect(try await judge().notes.joined().contains("data/app.db was copied as a file"))
+        #expect(try await judge().findings.map(\.id.rawValue) == ["values-altered:main/app.db"])
+        await host.fail("restore --copy a", with: "--override values-altered:main/app.db")
+        await host.fail("switch --copy a", with: "only a verified copy")
+        try await host.succeed("restore --copy a --override values-altered:main/app.db")
     }
 
     @Test func changedPathIsNamedAndMakesABackupDue() async throws {
@@ -90,9 +96,8 @@ extension TakeTests {
         _ = try await take("--init")
         try await host.sh("cp -a data other")
         try host.configure("{files: {path: other, restic: \(repository("east"))}, take: {every: 1d}}")
-        let warning = "is a backup of \(home)/data"
-        #expect(try await judge().notes.joined().contains(warning))
-        #expect(try await host.succeed("test").text.contains(warning))
+        #expect(try await judge().findings.map(\.id.rawValue) == ["setting-differs:main.origin"])
+        await host.fail("test", with: "is a backup of \(home)/data")
         _ = try await take("--if-due")
         #expect(try await host.succeed("take --if-due")["backup"] == nil)
     }

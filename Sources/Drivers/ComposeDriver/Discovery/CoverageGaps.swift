@@ -1,9 +1,56 @@
 import Domain
 import FileDriver
 
+/// Data of a service that a backup leaves out, although no setting excludes it.
+struct CoverageGap: Hashable, Sendable {
+    enum Kind: String, Sendable {
+        /// The place is a variable that names a database or a bucket outside the project.
+        case external
+        /// The place is a path in the container, outside its mounts.
+        case unmounted
+        /// The place is the data of a Redis that is meant to save it, but would not when it is stopped.
+        case memory
+    }
+
+    let kind: Kind
+    let service: String
+    let place: String
+
+    func finding(in set: String) -> RecoveryFinding {
+        let (data, remedy): (String, String) =
+            switch kind {
+            case .external: ("the data that \(place) of \(service) names", "back it up separately")
+            case .unmounted: ("\(place) of \(service), which is not on a volume", "move it to a volume")
+            case .memory: ("what \(service) holds in memory", "start it with exec, and with all its settings")
+            }
+        let subject: String = "\(set)/\(service)/\(place.trimmingPrefix("/"))"
+        return RecoveryFinding(.dataNotBackedUp, subject, "not covered: \(data)", remedy: remedy)
+    }
+
+    /// For the tags of a backup, from which the check reads them without downloading anything.
+    static func fact(for gaps: [CoverageGap]) -> String? {
+        let entries: [String] = gaps.prefix(maxRecorded).map { "\($0.kind.rawValue):\($0.service):\($0.place)" }
+        return entries.isEmpty ? nil : entries.joined(separator: separator)
+    }
+
+    static func all(in fact: String?) -> [CoverageGap] {
+        (fact ?? "").split(separator: separator).compactMap { (entry: Substring) -> CoverageGap? in
+            let fields: [String] = entry.split(separator: ":", maxSplits: 2).map { String($0) }
+            guard fields.count == 3, let kind = Kind(rawValue: fields[0]) else { return nil }
+            return CoverageGap(kind: kind, service: fields[1], place: fields[2])
+        }
+    }
+
+    static let key: String = "gaps"
+    /// No normalised path contains it.
+    private static let separator: String = "//"
+    /// Every listing of the repository reads the tags of all backups.
+    private static let maxRecorded: Int = 32
+}
+
 extension Deployment {
     /// The variables that seem to name a database or a bucket outside the project.
-    var externalData: [String] {
+    var externalData: [CoverageGap] {
         let own: [String] = services.flatMap(\.hostNames) + ["localhost", "127.0.0.1"]
         return services.flatMap { service in
             service.model.entries("environment").filter { key, json in
@@ -18,7 +65,7 @@ extension Deployment {
                     host = value.prefixMatch(of: #/[\w.-]+/#)?.0
                 }
                 return host.map { !own.contains(String($0)) } ?? false
-            }.keys.sorted().map { "the data that \($0) of \(service.name) names" }
+            }.keys.sorted().map { CoverageGap(kind: .external, service: service.name, place: $0) }
         }
     }
 }
@@ -33,19 +80,24 @@ extension Deployment.Service {
     /// The addresses of its published ports that only this host has.
     var hostAddresses: [String] { model.items("ports").map { $0.text("host_ip") }.filter(\.isHostAddress).unique }
 
-    /// A path in the output of `docker diff` that looks like data. Most are caches, logs and generated configuration.
-    func unsavedData(among changes: [String]) -> String? {
-        changes.lazy.map { String($0.dropFirst(2)) }.first { path in
+    /// The paths in the output of `docker diff` that look like data. Most are caches, logs and generated configuration.
+    func unsavedData(among changes: [String]) -> [CoverageGap] {
+        let places: [String] = changes.compactMap { (change: String) -> String? in
+            let path = String(change.dropFirst(2))
             let folders: ArraySlice<Substring> = path.pathSegments.dropLast()
             guard
                 !folders.contains(where: {
                     ["tmp", "run", "etc", "static", "logs"].contains($0) || $0.contains("cache")
                 }),
                 !mounts.contains(where: { Directory(path: path).contains(Directory(path: $0.target)) })
-            else { return false }
-            return SQLiteFiles.suffixes.contains(where: path.hasSuffix)
-                || folders.contains { ["uploads", "media", "attachments"].contains($0) }
+            else { return nil }
+            // A directory keeps its name while files come and go, so an operator can accept it.
+            if let top = folders.firstIndex(where: { ["uploads", "media", "attachments"].contains($0) }) {
+                return "/" + folders[...top].joined(separator: "/")
+            }
+            return SQLiteFiles.suffixes.contains(where: path.hasSuffix) ? path : nil
         }
+        return Set(places).sorted().map { CoverageGap(kind: .unmounted, service: name, place: $0) }
     }
 }
 

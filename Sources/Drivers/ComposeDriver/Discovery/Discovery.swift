@@ -13,6 +13,9 @@ struct Discovery: Sendable {
     private(set) var memoryStores: [String: MemoryStore.Risk] = [:]
     /// The services in whose namespaces a container keeps running.
     private(set) var namespaceOwners: [String] = []
+    private(set) var gaps: [CoverageGap] = []
+    /// What follows from the operator's own settings, or from the nature of a service.
+    private(set) var notes: [String] = []
     private let site: ComposeSite
     private let engine: Docker.Engine
     private var deployment: Deployment { manifest.deployment }
@@ -39,8 +42,8 @@ struct Discovery: Sendable {
         groupByFileSystem()
         for service in deployment.services { try await chooseMethod(for: service) }
         for file in site.protected where file.isPlanFile { manifest.planFiles[file.path] = TextFile.read(file.path) }
-        manifest.warnings = deployment.externalData.map { "not covered: \($0)" }
-        manifest.warnings += manifest.hostRequirements.map { "a recovery on another host needs \($0)" }
+        gaps = deployment.externalData
+        manifest.warnings = manifest.hostRequirements.map { "a recovery on another host needs \($0)" }
         manifest.warnings += project.containers.compactMap { $0.hostNameWarning(in: model) }
         try await replaceLostImages()
         for service in deployment.services {
@@ -49,10 +52,9 @@ struct Discovery: Sendable {
                     "\(service.name) publishes a port on \(address), which another host would replace with 127.0.0.1"
                 )
             }
-            guard let container = project.containers(of: service.name).first,
-                let path = service.unsavedData(among: try await site.docker.lines(["diff", container.id]))
-            else { continue }
-            manifest.warnings.append("not covered: \(path) of \(service.name), which is not on a volume")
+            guard let container = project.containers(of: service.name).first else { continue }
+            let changes: [String] = try await site.docker.lines(["diff", container.id])
+            gaps += service.unsavedData(among: changes)
         }
         for container in project.containers where container.isRunning && container.isOneOff {
             manifest.warnings.append("\(container.name) was not stopped, so the backup may be inconsistent")
@@ -83,9 +85,12 @@ struct Discovery: Sendable {
             let risk = await store.risk(savedPaths: saved, site.docker)
         else { return }
         memoryStores[service.name] = risk
-        manifest.warnings.append(
-            "\(service.name) keeps running, and what it holds in memory is not covered: \(risk.rawValue)"
-        )
+        notes.append("\(service.name) keeps running, and what it holds in memory is not covered: \(risk.rawValue)")
+        switch risk {
+        // Its own next restart loses that data too.
+        case .noVolume, .noPersistence: break
+        case .shell, .reconfigured: gaps.append(CoverageGap(kind: .memory, service: service.name, place: "memory"))
+        }
     }
 
     private mutating func spareNamespaceOwners() async throws(PortError) {

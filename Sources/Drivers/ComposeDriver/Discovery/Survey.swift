@@ -41,7 +41,8 @@ extension ComposeBackups {
                 )
             )
         }
-        survey.warnings = manifest.warnings + model.untested.map { "not tested by drills: \($0)" }
+        survey.warnings = found.gaps.map { $0.finding(in: name.rawValue).text } + found.notes
+        survey.warnings += manifest.warnings + model.untested.map { "not tested by drills: \($0)" }
         survey.warnings += try found.staleMountWarnings()
         for service in tested where !service.isDatabase {
             for port in service.model.items("ports") where port.text("protocol") != "udp" {

@@ -88,6 +88,9 @@ struct ComposeSource: ResticSource {
         try file.write(manifest)
         try await writer.save(.output(of: Command(["cat", file.path]), named: Manifest.fileName), isData: false)
         for warning in manifest.warnings { context.print("warning: \(warning)") }
+        for note in found.notes { context.print(note) }
+        for gap in found.gaps { context.print("warning: \(gap.finding(in: site.name.rawValue).text)") }
+        facts[CoverageGap.key] = CoverageGap.fact(for: found.gaps)
         facts[StoredBackup.projectKey] = manifest.deployment.name
         return facts
     }

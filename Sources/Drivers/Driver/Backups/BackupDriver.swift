@@ -31,6 +31,9 @@ package protocol BackupDriver: Restorer, Sendable {
 
     /// Why a restored copy could not replace the original; `nil` if no reason is known. It changes nothing.
     func switchDefect() async -> String?
+
+    /// Whether the original is a replica, which ``switchDefect()`` refuses only until its promotion.
+    func isReplica() async -> Bool
 }
 
 extension BackupDriver {
@@ -39,6 +42,17 @@ extension BackupDriver {
 
     package func profileProduction() async throws(PortError) -> DataProfile? { nil }
     package func switchDefect() async -> String? { nil }
+    package func isReplica() async -> Bool { false }
+
+    /// For a copy that no step of the plan switches to. An operator still can, so the defect counts against a drill. It
+    /// does not count against a copy from which data is only read.
+    package func reportSwitchDefect(_ defect: String, _ context: StepContext) async {
+        if await isReplica() { return context.print("a switch is not tested on a replica") }
+        let evidence: String = "a switch would fail: \(defect)"
+        guard context.isTest || context.isDrill else { return context.print("warning: \(evidence)") }
+        let remedy: String = "this matters unless you never switch to these backups on this host"
+        context.report(RecoveryFinding(.serverMisconfigured, name.rawValue, evidence, remedy: remedy))
+    }
 }
 
 package struct ListingRequest: Sendable {

@@ -44,8 +44,8 @@ package struct BackupFacts: Hashable, Sendable {
     package var doubt: String?
     /// A fault of the repository or this host. It fails the check, but a restore is still attempted.
     package var problem: String?
-    /// Shown by `ready`, drills and restores. It prevents nothing.
-    package var warning: String?
+    /// What its listing shows would spoil a recovery from it. Those of the newest backup count for `ready`.
+    package var findings: [RecoveryFinding] = []
     /// The names of the earlier backups whose files its restore reads.
     package var dependencies: [String] = []
     /// Whether its repository can lose the mark of ``BackupTaker/markVerified(_:)``, and has none for it.

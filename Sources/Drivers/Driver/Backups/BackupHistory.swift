@@ -27,6 +27,8 @@ struct BackupHistory: Hashable, Codable, Sendable {
     private struct Failure: Hashable, Codable, Sendable {
         var key: Key
         var reason: String
+        /// The fingerprints of what the comparison with production has held against it.
+        var faults: [UInt64]?
     }
 
     /// The check's `size_below`, which restores must apply too.
@@ -53,6 +55,9 @@ struct BackupHistory: Hashable, Codable, Sendable {
     /// Why its last restore has failed.
     func failure(of backup: BackupFacts) -> String? { failures.first { $0.key == backup.key }?.reason }
 
+    /// The fingerprints of the differences from production for which its last restore has failed.
+    func faults(of backup: BackupFacts) -> [UInt64] { failures.first { $0.key == backup.key }?.faults ?? [] }
+
     /// Keeps the sizes of the newest backups, and of the usable ones before them.
     mutating func recordSizes(in catalog: BackupCatalog) {
         let count: Int = BackupCatalog.comparedSizes + 1
@@ -75,15 +80,19 @@ struct BackupHistory: Hashable, Codable, Sendable {
     }
 
     /// `failure` is `nil` if the copy has passed.
-    mutating func recordRestore(of backup: BackupFacts, failure: String?) {
+    mutating func recordRestore(of backup: BackupFacts, failure: String?, differences: [String] = []) {
         failures = Array(failures.filter { $0.key != backup.key }.suffix(Self.maxFailures))
         if let failure {
-            failures.append(Failure(key: backup.key, reason: failure.shortened(to: Self.maxReasonLength)))
+            let faults: [UInt64] = differences.prefix(Self.maxFaults).map { $0.fingerprint }
+            failures.append(
+                Failure(key: backup.key, reason: failure.shortened(to: Self.maxReasonLength), faults: faults)
+            )
         }
     }
 
     /// These keep the file well below the 1 MiB that is read of it.
     private static let maxFailures: Int = 64
+    private static let maxFaults: Int = 32
     private static let maxReasonLength: Int = 500
 }
 

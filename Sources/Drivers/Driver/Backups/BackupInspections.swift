@@ -20,6 +20,8 @@ actor BackupInspections {
             guard var known = results[backup.key]?.facts else { return backup }
             // The log grows while the backup stays the same.
             known.point.until = backup.point.until
+            // They depend on this host too, where an operator may have resolved them.
+            known.findings = backup.findings
             return known
         }
     }

@@ -71,6 +71,7 @@ package struct BackupJudgement: Hashable, Sendable {
             return
         }
         problems += [newest.problem].compactMap(\.self)
+        findings += newest.findings.bounded
         measure(newest.point, in: catalog, against: limits)
         problems += catalog.listing.problems
         if newest.condition == .unread { summary += "; \(newest.name) is still being verified" }
@@ -151,7 +152,6 @@ extension BackupCatalog {
             notes.append("files with different names are taken for backups of the same data; if not, set \(setting)")
         }
         if let newest, newest.condition == .unread { notes.append("\(newest.name) has not been verified yet") }
-        if let warning = newest?.warning { notes.append(warning) }
         return notes
     }
 }

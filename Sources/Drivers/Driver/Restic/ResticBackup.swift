@@ -45,6 +45,9 @@ package struct ResticBackup: Sendable {
         return originals + all.filter { !intact.contains($0.paths) }
     }
 
+    /// The name of its entry under `backups`.
+    package var setName: String { snapshots.first?.value(of: "holdfast-set") ?? "" }
+
     /// Why it is suspect.
     package var doubt: String? {
         parts.first { isAltered($0) }.map { "restic rewrite or repair has changed its snapshot \($0.id.prefix(8))" }
@@ -65,7 +68,14 @@ package struct ResticBackup: Sendable {
         var facts = BackupFacts(point, condition: condition)
         facts.doubt = doubt
         if let origin = self["origin"], origin != source.origin {
-            facts.warning = "\(name) is a backup of \(origin), but this host is configured for \(source.origin)"
+            facts.findings.append(
+                RecoveryFinding(
+                    .settingDiffers,
+                    "\(setName).origin",
+                    "\(name) is a backup of \(origin), but this host is configured for \(source.origin)",
+                    remedy: "make sure that it is the same data, or take a new backup"
+                )
+            )
         }
         return facts
     }

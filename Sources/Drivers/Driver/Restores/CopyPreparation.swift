@@ -18,7 +18,7 @@ package struct RestoreOptions: Hashable, Sendable {
     package var acceptsSuspect: Bool = false
     /// The findings that the plan or the operator accepts.
     package var accepted: [FindingPattern] = []
-    /// Whether the plan switches to such a copy. If not, an obstacle to a switch causes only a warning.
+    /// Whether the plan switches to such a copy. If so, an obstacle to a switch refuses the restore.
     package var precedesSwitch: Bool = false
 
     package init(_ target: RecoveryTarget = .latest, notBefore: Timestamp? = nil, queries: [String] = []) {
@@ -47,10 +47,11 @@ struct CopyPreparation: Sendable {
     func plan(resuming earlier: RestoreRecord? = nil) async throws(PortError) -> RestoreRequest {
         if let defect = await driver.switchDefect() {
             if options.precedesSwitch { throw PortError(.rejected, "the switch would fail: \(defect)") }
-            context.print("warning: a switch would fail: \(defect)")
+            await driver.reportSwitchDefect(defect, context)
         }
         let (catalog, (entry, selection)): Choice = try await choose(resuming: earlier)
-        let skipped: [String] = catalog.skipped(after: selection.point, for: options.target).map(\.explanation)
+        let newer: [BackupCatalog.Entry] = catalog.skipped(after: selection.point, for: options.target)
+        let skipped: [String] = newer.map(\.explanation)
         if context.isTest, let newest = skipped.first { throw PortError(.rejected, newest) }
         if !skipped.isEmpty { context.print("skipped: \(skipped.excerpt())") }
         if case .unreadable(let reason) = entry.facts.condition { throw PortError(.unavailable, reason) }
@@ -73,7 +74,9 @@ struct CopyPreparation: Sendable {
         (request.precedesSwitch, request.notBefore) = (options.precedesSwitch, options.notBefore)
         if case .suspect(.shrunken, let reason) = entry.standing { request.shrinkage = reason }
         request.isNewest = catalog.points.allSatisfy { $0.time <= selection.point.time }
-        (request.knownFaults, request.ignored) = (skipped, options.ignored)
+        let history: BackupHistory = records.history
+        request.knownFaults = Set(newer.flatMap { history.faults(of: $0.facts) })
+        request.ignored = options.ignored
         return request
     }
 
@@ -122,11 +125,8 @@ struct CopyPreparation: Sendable {
     /// Remembers a backup that turns out to be damaged, so that the check fails and `latest` skips it.
     func restore(_ request: RestoreRequest) async throws(PortError) -> RestoredCopy {
         do throws(PortError) {
+            for finding in request.backup.findings { context.report(finding) }
             var copy: RestoredCopy = try await driver.restore(request, context)
-            if let warning = request.backup.warning {
-                context.print("warning: \(warning)")
-                copy.warnings = [warning] + (copy.warnings ?? [])
-            }
             let found: [RecoveryFinding] = context.findings.drain().bounded
             copy.findings = found.isEmpty ? nil : found
             return copy
@@ -151,15 +151,15 @@ struct CopyPreparation: Sendable {
         } else {
             // What is a fault of the job in a newer backup is no change of production in this one.
             doubts += (comparison.map { $0.differences + $0.remarks } ?? []).filter { difference in
-                request.knownFaults.contains { "\($0);".contains("\(difference);") }
+                request.knownFaults.contains(difference.fingerprint)
             }
         }
         let failure: String? = doubts.isEmpty ? nil : doubts.excerpt()
         let shrunk: RecoveryFinding? = request.shrinkage.map { shrinkage(of: request.backup, because: $0) }
-        await record {
+        await record { [doubts] in
             // A later comparison may be weaker than the one that has failed.
             if failure == nil, options.acceptsSuspect { return }
-            $0.recordRestore(of: request.backup, failure: failure)
+            $0.recordRestore(of: request.backup, failure: failure, differences: doubts)
             if failure == nil, shrunk?.isAccepted == true { $0.recordVerifiedSize(of: request.backup) }
         }
         if let failure {
@@ -292,7 +292,9 @@ struct CopyPreparation: Sendable {
         let end: Timestamp = max(start, point.ended ?? start)
         if context.isTest || records.profile(after: end) == nil {
             do throws(PortError) { _ = try await records.sampleProduction(of: driver) } catch {
-                context.print("warning: production cannot be profiled: \(error.message)")
+                let evidence: String = "production cannot be profiled: \(error.message)"
+                let subject: String = "\(driver.name).production"
+                context.report(RecoveryFinding(.notChecked, subject, evidence, remedy: "correct that"))
             }
         }
         return ProfileComparison(

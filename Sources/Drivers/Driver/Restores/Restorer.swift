@@ -71,8 +71,8 @@ package struct RestoreRequest: Hashable, Sendable {
     /// Why the catalog doubts the backup's size.
     var shrinkage: String?
     var isNewest: Bool = true
-    /// Why newer backups are skipped.
-    var knownFaults: [String] = []
+    /// The fingerprints of the differences from production for which newer backups are skipped.
+    var knownFaults: Set<UInt64> = []
     var ignored: [String] = []
 
     package init(_ backup: BackupFacts, target: RecoveryTarget, selection: RecoveryTarget.Selection, queries: [String])

@@ -20,9 +20,9 @@ struct TakenFiles: FileArchive, ResticSource {
 
     func list(_ request: ListingRequest) async throws(PortError) -> BackupListing {
         let backups: [ResticBackup] = try await Restic(restic).backups(of: name, within: request.limit)
-        var warnings: [String: String] = [:]
+        var ownerFindings: [String: [RecoveryFinding]] = [:]
         for owners in Set(backups.compactMap { $0[Self.ownersKey] }) {
-            warnings[owners] = Self.ownerWarning(for: owners)
+            ownerFindings[owners] = findings(aboutOwners: owners)
         }
         return BackupListing(
             backups.compactMap { (backup: ResticBackup) -> BackupFacts? in
@@ -30,14 +30,8 @@ struct TakenFiles: FileArchive, ResticSource {
                     return nil
                 }
                 (facts.details[Self.snapshotKey], facts.root) = (part.id, part.paths.first.map { Directory(path: $0) })
-                if let warning = backup[Self.ownersKey].flatMap({ warnings[$0] }) {
-                    facts.addWarning(warning)
-                }
-                if let file = backup[Self.sqliteKey] {
-                    facts.addWarning(
-                        "the SQLite database \(file) was copied as a file, which is safe only if nothing was writing to it"
-                    )
-                }
+                facts.findings += backup[Self.ownersKey].flatMap { ownerFindings[$0] } ?? []
+                facts.findings += SQLiteWrites.findings(about: backup)
                 ExpectedMounts.review(&facts, of: backup)
                 return facts
             }
@@ -48,7 +42,7 @@ struct TakenFiles: FileArchive, ResticSource {
     func inspect(_ backup: BackupFacts, checksRepository _: Bool) async throws(PortError) -> BackupFacts {
         let (repository, snapshot): (ResticRepository, BackupFacts) = snapshot(of: backup)
         var facts: BackupFacts = try await repository.inspect(snapshot, checksRepository: false)
-        (facts.point, facts.size, facts.warning) = (backup.point, backup.size, backup.warning)
+        (facts.point, facts.size, facts.findings) = (backup.point, backup.size, backup.findings)
         facts.doubt = backup.doubt ?? facts.doubt
         return facts
     }
@@ -70,10 +64,13 @@ struct TakenFiles: FileArchive, ResticSource {
         }
         var facts: [String: String] = try await ExpectedMounts(of: [directory]).facts(for: name, in: Restic(restic))
         facts[Self.ownersKey] = await Self.owners(in: directory)
-        facts[Self.sqliteKey] = try? await SQLiteFiles(in: directory).find().map(\.path).first {
-            !ignored.covers(Array($0.pathSegments.dropFirst(directory.path.pathSegments.count)))
+        let databases = SQLiteWrites(in: directory, ignored: ignored)
+        return ResticContent { [facts] (writer, context) async throws(PortError) in
+            let before: SQLiteWrites.Versions = await databases.versions()
+            try await writer.save(.directory(directory.path))
+            let written: [String: String] = await databases.facts(since: before, context)
+            return facts.merging(written) { own, _ in own }
         }
-        return ResticContent([.directory(directory.path)], facts: facts)
     }
 
     /// Up to ten named owners of its top two levels, as `UID:NAME`.
@@ -87,14 +84,17 @@ struct TakenFiles: FileArchive, ResticSource {
     }
 
     /// restic restores owners by number.
-    private static func ownerWarning(for owners: String) -> String? {
-        for owner in owners.split(separator: separator) {
-            let (id, name): (Substring, Substring) = (owner.prefix { $0 != ":" }, owner.drop { $0 != ":" }.dropFirst())
-            guard Account(name: String(name)).map({ String($0.id) }) != String(id) else { continue }
-            return
-                "the files of \(name) are restored with UID \(id), which is not \(name) on this host; give the user that UID, or chown them"
+    private func findings(aboutOwners owners: String) -> [RecoveryFinding] {
+        owners.split(separator: Self.separator).compactMap { (owner: Substring) -> RecoveryFinding? in
+            let (id, user): (Substring, Substring) = (owner.prefix { $0 != ":" }, owner.drop { $0 != ":" }.dropFirst())
+            guard Account(name: String(user)).map({ String($0.id) }) != String(id) else { return nil }
+            return RecoveryFinding(
+                .attributesLost,
+                "\(name).\(user)",
+                "the files of \(user) are restored with UID \(id), which is not \(user) on this host",
+                remedy: "give the user that UID, or chown them after the restore"
+            )
         }
-        return nil
     }
 
     /// The directory may have had another path on the host that took the backup.
@@ -105,7 +105,6 @@ struct TakenFiles: FileArchive, ResticSource {
     }
 
     private static let snapshotKey: String = "snapshot"
-    private static let sqliteKey: String = "sqlite"
     private static let ownersKey: String = "owners"
     private static let separator: String = "//"
 }

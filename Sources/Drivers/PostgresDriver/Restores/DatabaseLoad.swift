@@ -40,7 +40,6 @@ struct DatabaseLoad: Sendable {
         // The roles of a hosted server are its operator's to create.
         if let production, !target.isHosted {
             try await warnOfNewRoles(in: production)
-            try await compareRoleSettings(with: production)
             if copy.isTest { try await target.run(generatedBy: Self.roleNames, on: production) }
         }
         if !target.isHosted { try await target.run(generatedBy: RoleScript.missingRoles, on: copy.session) }
@@ -65,7 +64,6 @@ struct DatabaseLoad: Sendable {
         let source: SuperuserSession = copy.session.using(database.live)
         if try await source.hasMoneyColumns {
             let locale: MonetaryLocale = try await MonetaryLocale(of: source)
-            await warn(unless: locale, isUsedBy: live ?? self.production, for: database.live)
             try await locale.apply(to: database.restored, by: target) {
                 () async throws(PortError) in
                 try await transfer(database)
@@ -78,11 +76,8 @@ struct DatabaseLoad: Sendable {
         }
         try await target.run(generatedBy: closing(of: database) + properties, on: model)
         if hasTables == false {
-            try await compareLocales(of: database.live, with: model)
             // Provisioning has created it after the loss, so the dump knows better.
             try await target.run(generatedBy: Self.owner(of: database) + properties, on: copy.session)
-        } else if let production {
-            try await compareSettings(of: database.live, with: production)
         }
     }
 
@@ -178,8 +173,6 @@ struct DatabaseLoad: Sendable {
         (try? await session.run("SELECT pg_database_size(\(database.sqlLiteral))"))?.first.flatMap { UInt64($0) } ?? 0
     }
 
-    // MARK: Warnings
-
     private func warnOfNewRoles(in production: SuperuserSession) async throws(PortError) {
         let roles: String = "SELECT rolname FROM pg_roles"
         let known: [String] = try await production.texts(roles)
@@ -192,62 +185,6 @@ struct DatabaseLoad: Sendable {
             let new: [String] = Set(restored).subtracting(known).sorted()
             guard !new.isEmpty else { continue }
             copy.print("warning: a switch creates these roles \(rights): \(new.joined(separator: ", "))")
-        }
-    }
-
-    /// PostgreSQL stores `money` in the locale's smallest unit, so 1,000 yen would become 10.00 dollars.
-    private func warn(unless locale: MonetaryLocale, isUsedBy live: SuperuserSession?, for database: String) async {
-        guard let live, let own = try? await MonetaryLocale(of: live), own != locale else { return }
-        let statement: String = "ALTER DATABASE \(database.sqlIdentifier) SET lc_monetary = \(locale.name.sqlLiteral)"
-        let evidence: String = "production reads money values in \(own.name), unlike the backup"
-        copy.report(RecoveryFinding(.valuesAltered, database, evidence, remedy: "after a switch, run \(statement)"))
-    }
-
-    /// On a new server, provisioning may have created a role without its `search_path`.
-    private func compareRoleSettings(with production: SuperuserSession) async throws(PortError) {
-        let query: String = "SELECT rolname || '=' || split_part(s, '=', 1) FROM pg_roles, unnest(rolconfig) s"
-        let roles: [String] = try await production.texts("SELECT rolname FROM pg_roles")
-        let live: [String] = try await production.texts(query)
-        for setting in try await copy.session.texts(query) where !live.contains(setting) {
-            guard let (_, role, name) = setting.wholeMatch(of: #/(.*)=(.*)/#)?.output, roles.contains(String(role))
-            else { continue }
-            copy.print("warning: the role \(role) keeps production's settings, which lack the backup's \(name)")
-        }
-    }
-
-    /// The copy's locale may be a substitute, so it cannot simply take precedence.
-    private func compareLocales(of database: String, with production: SuperuserSession) async throws(PortError) {
-        let query: String = """
-            SELECT concat_ws('/', pg_encoding_to_char(encoding), split_part(datcollate, '.', 1), split_part(datctype, '.', 1))
-            FROM pg_database WHERE datname = \(database.sqlLiteral)
-            """
-        guard let dumped = try await copy.session.texts(query).first,
-            let live = try await production.texts(query).first,
-            dumped != live
-        else { return }
-        copy.report(
-            RecoveryFinding(
-                .settingDiffers,
-                "\(database).encoding",
-                "\(database) keeps the encoding and locale \(live) of production's empty database, but the restored copy has \(dumped)",
-                remedy: "to get those, restore into a server without \(database)"
-            )
-        )
-    }
-
-    private func compareSettings(of database: String, with production: SuperuserSession) async throws(PortError) {
-        let query: String = "SELECT DISTINCT split_part(setting, '=', 1) FROM \(Self.settings(of: database))"
-        let (dumped, live): ([String], [String]) = (
-            try await copy.session.texts(query), try await production.texts(query)
-        )
-        for name in dumped where !live.contains(name) {
-            copy.print("warning: \(database) keeps production's settings, which lack the dump's \(name)")
-        }
-        for name in live where copy.isTest && !dumped.contains(name) {
-            let evidence: String = "the dump lacks the setting \(name), which would be lost with \(database)"
-            copy.report(
-                RecoveryFinding(.settingDiffers, "\(database).\(name)", evidence, remedy: "use pg_dump --create")
-            )
         }
     }
 
@@ -347,7 +284,7 @@ struct DatabaseLoad: Sendable {
             """
     }
 
-    private static func settings(of database: String) -> String {
+    static func settings(of database: String) -> String {
         "pg_db_role_setting JOIN pg_database d ON d.oid = setdatabase, unnest(setconfig) setting WHERE datname = \(database.sqlLiteral)"
     }
 }

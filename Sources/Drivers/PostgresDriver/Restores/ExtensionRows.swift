@@ -8,10 +8,10 @@ import Ports
 /// `CREATE EXTENSION` has put the extension's initial rows into the copy, so only a surplus in production is lost.
 enum ExtensionRows {
     /// Production is asked only if the restored dump has an extension.
-    static func warnings(about copy: SuperuserSession, of backups: PostgresBackups, _ request: RestoreRequest) async
-        -> [String]
+    static func findings(about copy: SuperuserSession, of backups: PostgresBackups, _ request: RestoreRequest) async
+        -> [RecoveryFinding]
     {
-        var warnings: [String] = []
+        var findings: [RecoveryFinding] = []
         for database in (try? await copy.openDatabases()) ?? [] {
             do throws(PortError) {
                 guard try await copy.using(database).holds("EXISTS (SELECT FROM pg_extension WHERE oid >= 16384)"),
@@ -23,14 +23,17 @@ enum ExtensionRows {
                 let tables: [String] = live.keys.sorted().filter { (name: String) -> Bool in
                     restored[name, default: 0] < live[name, default: 0] && !request.ignores(name)
                 }
-                guard !tables.isEmpty else { continue }
-                let remedy: String = "use base backups, or list them in backups.\(backups.name).ignore"
-                warnings.append("pg_dump omits rows of the extension tables \(MissingData.list(tables)): \(remedy)")
+                let remedy: String = "use base backups, or list it in backups.\(backups.name).ignore"
+                for table in tables {
+                    let evidence: String = "pg_dump omits rows of the extension table \(table)"
+                    findings.append(RecoveryFinding(.rowsOmitted, table, evidence, remedy: remedy))
+                }
             } catch {
-                warnings.append("the extension tables of \(database) cannot be compared: \(error.message)")
+                let evidence: String = "the extension tables of \(database) cannot be compared: \(error.message)"
+                findings.append(RecoveryFinding(.notChecked, database, evidence, remedy: "correct that"))
             }
         }
-        return warnings
+        return findings
     }
 
     private static func counts(in session: SuperuserSession) async throws(PortError) -> [String: Int] {

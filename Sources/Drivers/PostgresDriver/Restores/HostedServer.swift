@@ -143,7 +143,7 @@ struct HostedServer: SwitchDestination {
     func requireLoadable(_ copy: CopyDirectory) async throws(PortError) {
         try await requireCapacity(for: copy)
         guard let live = try await primarySession() else {
-            return copy.print("warning: \(key) is a read replica, so the privileges for a switch are not tested")
+            return copy.print("\(key) is a read replica, so the privileges for a switch are not tested")
         }
         try await requireOwners(of: copy, in: live)
         // Always the same, so that the next trial drops what a killed one has left.

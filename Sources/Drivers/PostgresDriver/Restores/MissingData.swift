@@ -1,11 +1,15 @@
+import Domain
 import Driver
 import Ports
 import PostgreSQL
 
 /// What a restored server lacks although its restore has succeeded.
 enum MissingData {
-    /// Advances the sequences that a dump has left behind their tables, and returns the warnings.
-    static func review(in session: SuperuserSession, isDump: Bool) async throws(PortError) -> [String] {
+    /// Advances the sequences that a dump has left behind their tables, and returns the warnings. They are about
+    /// what production had too, or what has been repaired.
+    static func review(in session: SuperuserSession, isDump: Bool, _ request: RestoreRequest, _ context: StepContext)
+        async throws(PortError) -> [String]
+    {
         var warnings: [String] = try await UnfinishedDrop.victims(in: session).map {
             "\($0) is unusable, because it was being dropped: if you need it, restore to an earlier time"
         }
@@ -25,7 +29,9 @@ enum MissingData {
                 let names: String = advanced.prefix(maxNames).joined(separator: ", ")
                 warnings.append("the dump of \(database) has no value for \(names): advanced past the restored rows")
             } catch {
-                warnings.append("the database \(database) cannot be checked: \(error.message)")
+                guard !request.ignores("\(database).*") else { continue }
+                let evidence: String = "the database \(database) cannot be checked: \(error.message)"
+                context.report(RecoveryFinding(.notChecked, database, evidence, remedy: "correct that"))
             }
         }
         guard !empty.isEmpty else { return warnings }
@@ -48,7 +54,7 @@ enum MissingData {
             else { continue }
             tables += Set(own).intersection(filled).filter { !request.ignores($0) }.sorted()
         }
-        return Array(tables.prefix(maxNames))
+        return tables
     }
 
     /// The databases of a restored base backup that refuse a connection, unless `ignore` matches them.

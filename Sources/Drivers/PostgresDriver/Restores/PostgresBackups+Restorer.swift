@@ -16,8 +16,6 @@ extension PostgresBackups: Restorer {
         static let token: String = "dump_token"
         /// A ``RestoredAccess/State``.
         static let access: String = "access"
-        /// Unlogged tables that have rows in production, one per line.
-        static let emptied: String = "emptied"
         /// The doubt about a base backup from another operating system.
         static let collation: String = "collation"
         /// The doubt about databases that cannot be opened.
@@ -48,14 +46,14 @@ extension PostgresBackups: Restorer {
                 let (session, isDump): (SuperuserSession, Bool) = (
                     copy.session.using(database), input.backup.dump != nil
                 )
-                let missing: [String] = try await MissingData.review(in: session, isDump: isDump)
+                let missing: [String] = try await MissingData.review(in: session, isDump: isDump, request, context)
                 found.withLock { $0.warnings = missing }
                 try await RestoredFence.adapt(in: session, to: self, context)
                 try await copy.verify(database, by: request.queries)
                 if let dump = input.backup.dump { await storeProfile(of: copy, isCluster: dump.format == .cluster) }
                 let findings: Findings = await examine(copy, of: input.backup, in: session, request, context)
                 found.withLock { $0 = (findings.details, missing + findings.warnings) }
-                try await requireSwitchable(copy, session: session, isDump: isDump, request)
+                try await requireSwitchable(copy, session: session, isDump: isDump, request, context)
             }
             if case .time(let time) = request.target, let end = content.exhaustedAt, let control {
                 try await server?.requireNoCommit(after: end, upTo: time, control)
@@ -81,7 +79,8 @@ extension PostgresBackups: Restorer {
 
     private typealias Findings = (details: [String: String], warnings: [String])
 
-    /// Carries production's logins over to the running copy, and gathers the facts for ``doubts(about:_:_:)``.
+    /// Carries production's logins over to the running copy, reports its findings, and gathers the facts for
+    /// ``doubts(about:_:_:)``.
     private func examine(
         _ copy: CopyDirectory,
         of backup: Backup,
@@ -98,15 +97,21 @@ extension PostgresBackups: Restorer {
         let json: Data = (try? JSONEncoder().encode(state)) ?? Data()
         var details: [String: String] = [Detail.access: String(decoding: json, as: UTF8.self)]
         if backup.dump != nil {
+            if hosted() == nil || request.precedesSwitch, let live = await workingSession() {
+                await KeptSettings(copy: copy, production: live).compare()
+            }
             guard context.origin?.isInPlace != false else { return (details, warnings) }
-            let omitted: [String] = await ExtensionRows.warnings(about: session, of: self, request)
-            return (details, omitted + warnings)
+            for finding in await ExtensionRows.findings(about: session, of: self, request) { context.report(finding) }
+            return (details, warnings)
         }
         // The local data of a move's target is stale, and a failover does not wait for an operator.
         let server: ProductionServer? = context.origin?.isInPlace == false ? nil : try? production()
-        details[Detail.emptied] = await MissingData.emptiedTables(in: session, of: server, request).joined(
-            separator: "\n"
-        )
+        let emptied: [RecoveryFinding] = await MissingData.emptiedTables(in: session, of: server, request).map {
+            let remedy: String = "use ALTER TABLE … SET LOGGED, or list it in backups.\(name).ignore"
+            let evidence: String = "a restore loses all rows of the unlogged table \($0)"
+            return RecoveryFinding(.unloggedTable, $0, evidence, remedy: remedy)
+        }
+        for finding in emptied.bounded { context.report(finding) }
         if context.origin?.isInPlace != false {
             details[Detail.unreadable] = await MissingData.unreadableDatabases(in: session, request)
         }
@@ -136,7 +141,8 @@ extension PostgresBackups: Restorer {
         _ copy: CopyDirectory,
         session: SuperuserSession,
         isDump: Bool,
-        _ request: RestoreRequest
+        _ request: RestoreRequest,
+        _ context: StepContext
     )
         async throws(PortError)
     {
@@ -158,10 +164,12 @@ extension PostgresBackups: Restorer {
             try FreeSpace(path: place).require(Int64(clamping: await copy.size))
         } catch {
             let verdict: String = error.code == .rejected ? "would fail" : "cannot be checked"
-            guard request.precedesSwitch, error.code == .rejected || copy.isTest else {
-                return copy.print("warning: a switch \(verdict): \(error.message)")
+            if request.precedesSwitch, error.code == .rejected || copy.isTest {
+                throw PortError(error.code, "the switch \(verdict): \(error.message)")
             }
-            throw PortError(error.code, "the switch \(verdict): \(error.message)")
+            guard error.code != .rejected else { return await reportSwitchDefect(error.message, context) }
+            let evidence: String = "a switch \(verdict): \(error.message)"
+            context.report(RecoveryFinding(.notChecked, "\(name).switch", evidence, remedy: "correct that"))
         }
     }
 
@@ -195,14 +203,7 @@ extension PostgresBackups: Restorer {
         }
         if let unreadable = copy.details[Detail.unreadable] { doubts.append(unreadable) }
         if request.precedesSwitch, let remote = hosted() { doubts += await remote.doubts() }
-        let tables: [String] = (copy.details[Detail.emptied] ?? "").split(separator: "\n").map(String.init).filter {
-            !request.ignores($0)
-        }
-        guard !tables.isEmpty else { return doubts }
-        let remedy: String = "use ALTER TABLE … SET LOGGED, or list them in backups.\(name).ignore"
-        return doubts + [
-            "a restore loses all rows of the unlogged tables \(tables.excerpt(separator: ", ")): \(remedy)"
-        ]
+        return doubts
     }
 
     private func accessState(of copy: RestoredCopy) -> RestoredAccess.State? {
@@ -211,7 +212,8 @@ extension PostgresBackups: Restorer {
 
     package func rehearseSwitch(to restored: RestoredCopy, _ context: StepContext) async throws(PortError) -> Bool {
         do throws(PortError) { try await recordAccess() } catch {
-            context.print("warning: production's roles and configuration cannot be recorded: \(error.message)")
+            let evidence: String = "production's roles and configuration cannot be recorded: \(error.message)"
+            context.report(RecoveryFinding(.notChecked, "\(name).logins", evidence, remedy: "correct that"))
         }
         guard let token = restored.details[Detail.token], replaced != nil else { return false }
         var copy: CopyDirectory = try directory(beside: nil, context)

@@ -56,7 +56,7 @@ struct RestoredAccess: Sendable {
             }
             let isSameCluster: Bool = stamp != nil && stamp?.system == present
             if let stamp, state.kind == .baseBackup ? !state.hasLiveRoles : !isSameCluster {
-                warnings += try await applyRecord(of: stamp, to: copy, &state)
+                try await applyRecord(of: stamp, to: copy, &state)
             }
             if state.lacksRoles { state.placeholders = try await missingRoles(of: copy, onlyOwners: isSameCluster) }
             state.failure = nil
@@ -68,7 +68,11 @@ struct RestoredAccess: Sendable {
 
     private func copyLogins(to copy: CopyDirectory, _ state: inout State) async throws(PortError) -> [String] {
         guard let live = await server.workingSession, let current = try? await live.logins else {
-            return ["passwords may go back in time, because \(server.files.definition.owner) cannot read production's"]
+            let owner: String = server.files.definition.owner
+            let evidence: String = "passwords may go back in time, because \(owner) cannot read production's"
+            let remedy: String = "let \(owner) log in as a superuser without a password"
+            copy.report(RecoveryFinding(.notChecked, "\(copy.backups).logins", evidence, remedy: remedy))
+            return []
         }
         let session: SuperuserSession = await Self.session(of: copy)
         let old: [String: String] = try await session.logins
@@ -78,19 +82,18 @@ struct RestoredAccess: Sendable {
             try await session.run(generatedBy: query, on: live)
         }
         state.hasLiveRoles = true
-        let findings: [(String, [String])] = [
-            ("these roles keep their current passwords", changed.filter { old[$0] != nil }),
+        let rotated: [String] = changed.filter { old[$0] != nil }
+        if !rotated.isEmpty { copy.print("these roles keep their current passwords: \(MissingData.list(rotated))") }
+        let changes: [(String, [String])] = [
             ("these newer logins are kept, without the privileges granted since", changed.filter { old[$0] == nil }),
             ("these roles can log in again after a switch", old.keys.filter { current[$0] == nil }.sorted()),
         ]
-        return findings.filter { !$0.1.isEmpty }.map { "\($0.0): \(MissingData.list($0.1))" }
+        return changes.filter { !$0.1.isEmpty }.map { "\($0.0): \(MissingData.list($0.1))" }
     }
 
     private func applyRecord(of stamp: AccessRecord.Stamp, to copy: CopyDirectory, _ state: inout State)
         async throws(PortError)
-        -> [String]
     {
-        var warnings: [String] = []
         let (record, time): (AccessRecord, Timestamp) = (
             stamp.replaced == nil ? self.record : self.record.previous, stamp.time
         )
@@ -99,16 +102,15 @@ struct RestoredAccess: Sendable {
             try await record.restoreRoles(in: session, overPlaceholders: state.kind == .databaseDump)
             (state.hasRecordedRoles, state.placeholders) = (true, [])
             if time < state.reaches { state.placeholders = try await session.texts(Self.unrecordedRoles) }
-            warnings.append("the copy has production's roles and passwords as of \(time)")
+            copy.print("the copy has production's roles and passwords as of \(time)")
         }
-        guard try !server.hasData, state.kind != .baseBackup || time > state.start else { return warnings }
+        guard try !server.hasData, state.kind != .baseBackup || time > state.start else { return }
         if try await record.restoreFiles(to: copy, isNewCluster: state.kind != .baseBackup) {
-            warnings.append(
-                "WAL archiving is off: give the new cluster an empty archive, and ALTER SYSTEM RESET archive_mode"
-            )
+            let remedy: String = "give the new cluster an empty archive, and ALTER SYSTEM RESET archive_mode"
+            copy.report(RecoveryFinding(.archivingLapsed, server.name.rawValue, "WAL archiving is off", remedy: remedy))
         }
         state.hasRecordedFiles = true
-        return warnings + ["the copy has production's configuration files as of \(time)"]
+        copy.print("the copy has production's configuration files as of \(time)")
     }
 
     /// A role that is missing from a server with the application's tables was dropped on purpose.

@@ -83,7 +83,8 @@ struct WALReplay: Sendable {
         var control = try await copy.control()
         let model = production?.system == control.system ? production : nil
         if production != nil, model == nil {
-            copy.print("warning: \(backup.name) is of another cluster than this host's")
+            // The catalog has refused a neighbour's backup, so this host's cluster is a successor or a placeholder.
+            copy.print("\(backup.name) is of another cluster than this host's")
         }
         let newest = max(wal.newestTimeline, model?.timeline ?? 1)
         try await Timelines(data: copy.data, owner: copy.owner).reserve(after: timeline, through: newest)
