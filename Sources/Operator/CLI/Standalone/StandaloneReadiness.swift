@@ -49,7 +49,18 @@ struct StandaloneReadiness: Sendable {
         view.notes =
             findings.filter { !$0.blocks(.ready) }.map(\.text) + view.notes + ownership.dnsWarnings
             + warnings.map { $0.path == .root ? $0.message : "\($0.path): \($0.message)" }
+        view.notes += try await checkWarnings()
         return view
+    }
+
+    /// A cluster pages about these. Here, nothing else would show them.
+    private func checkWarnings() async throws(CommandFailure) -> [String] {
+        let agents: [AgentStateView] = try await session.cluster.ask(.agents)
+        let reports: [CheckReport] = agents.flatMap(\.checks).filter { $0.subject == active && $0.latest.isWarning }
+        let lines: [String] = reports.map { report in
+            "check \(report.check) warns in \(active): \(report.latest.warningText ?? report.latest.summary)"
+        }
+        return lines.unique
     }
 
     private func scheduleFindings() async -> [RecoveryFinding] {

@@ -26,6 +26,13 @@ hooks:
   load: {run: 'echo "$HOLDFAST_HOSTS" >>effects'}
   flaky: {run: 'echo flaky >>effects; exit 1'}
 """
+LIMITED = """
+version: 1
+application: limited
+regions: {east: {role: active}, west: {role: standby}}
+scenarios:
+  switchover: {failover: true, max_downtime: 20s, runbook: [{id: rest, uses: wait, with: {for: 1ms}}]}
+"""
 RUN = "holdfast run 'the kit/shop.yaml' rebuild --state-dir 'the state'"
 
 
@@ -57,6 +64,11 @@ def run(laptop):
     terminal.end().must_be(FAILED)
     laptop.do(f"{flaky} --skip flaky")
     expect(laptop.lines("the kit/effects") == ["a b", "flaky"], "each step ran once")
+
+    laptop.write("limited.yaml", LIMITED)
+    move = "holdfast run limited.yaml switchover --dry-run"
+    laptop.type(move).must_be(REFUSED, "max_downtime", "--override readiness")
+    laptop.type(f"{move} --override readiness").must_be(DONE)
 
     laptop.write("shop.yaml", PLAN)
     laptop.write("shop.commands.yaml", COMMANDS + "  stopped:\n    run: ! test -e pid\n")

@@ -37,6 +37,7 @@ def run(laptop):
         laptop, server, "ALTER TABLE orders ADD n int; UPDATE orders SET n = id;"
         "ALTER TABLE orders DROP id; ALTER TABLE orders RENAME n TO id")
     a_command_for_a_dropped_cluster_is_reported(laptop)
+    a_missing_database_is_an_outage(laptop, server)
     install(laptop)
     pages_once(laptop, pager)
     a_new_host_is_told_how_to_take_over(laptop)
@@ -83,6 +84,13 @@ def a_command_for_a_dropped_cluster_is_reported(laptop):
     answer = laptop.type(READY)
     expect(answer.code != DONE and "/etc/postgresql/15/old/" in answer.text, f"ready names the missing cluster: {answer.text}")
     edit(laptop, "shop.commands.yaml", '"old", "start"', '"main", "start"')
+
+
+def a_missing_database_is_an_outage(laptop, server):
+    server.sql("ALTER DATABASE shop RENAME TO gone")
+    status = laptop.do("holdfast status shop.yaml")
+    expect("shop does not exist" in status.splitlines()[0] and "not ready for a recovery" in status, f"status names it: {status}")
+    server.sql("ALTER DATABASE gone RENAME TO shop")
 
 
 def a_migration_empties_no_table(laptop, server, statements):
