@@ -115,7 +115,9 @@ import Testing
         let aurora = try TestedAurora(on: TestedDriver.aws.get())
         func notes(rpo: Int) async throws -> String {
             let west = try aurora.driver(at: aurora.west.place() + " options=-crds.global_db_rpo=\(rpo)")
-            return await west.observeReplication(for: lag).notes?.joined() ?? ""
+            let seen = await west.observeReplication(for: lag)
+            #expect((seen.findings ?? []).contains { $0.blocks(.plannedMove) } == (rpo > 0))
+            return ((seen.notes ?? []) + (seen.findings ?? []).map(\.text)).joined()
         }
         #expect(try await notes(rpo: -1).isEmpty)
         try aurora.control(

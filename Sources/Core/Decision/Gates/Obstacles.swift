@@ -115,11 +115,13 @@ extension GateEvaluator {
         context.refusalOfOutdatedMember.map { [FoundObstacle(.shortfall, .init($0, code: .controllerFaulty))] } ?? []
     }
 
-    /// What would stop a planned move by another scenario, but not a failover.
-    func plannedMoveProblems(of state: ApplicationState, to target: RegionID?) -> [String] {
-        guard let target else { return [] }
+    /// What would stop a planned move by another scenario, but not a failover. In an outage, only a failover matters.
+    func plannedMoveObstacles(of state: ApplicationState, to target: RegionID?) -> [FoundObstacle] {
+        guard let target, monitoring.isKnownHealthy(state) else { return [] }
         return state.plan.scenarios.filter(\.movesRegion).dropFirst().flatMap { scenario in
-            runbookFindings(for: scenario, state, in: target).map { "\(scenario.id): \($0.message)" }
+            runbookFindings(for: scenario, state, in: target).map {
+                FoundObstacle(.runbook, .init("\(scenario.id): \($0.message)", code: .runbookWouldFail))
+            }
         }
     }
 

@@ -6,17 +6,17 @@ import Runbook
 extension Recovery {
     func readiness(of state: ApplicationState) -> ReadinessView {
         guard !settings.isStandalone else { return standaloneReadiness(of: state) }
-        let (target, found) = gates.obstacles(toFailoverOf: state)
-        let planned = gates.plannedMoveProblems(of: state, to: target)
-        let doubt =
-            found.contains(where: \.kind.restsOnReports) || !planned.isEmpty ? doubt(about: state, to: target) : nil
+        let (target, ofFailover) = gates.obstacles(toFailoverOf: state)
+        let found: [FoundObstacle] =
+            ofFailover + (ofFailover.isEmpty ? gates.plannedMoveObstacles(of: state, to: target) : [])
+        let doubt = found.contains(where: \.kind.restsOnReports) ? doubt(about: state, to: target) : nil
         var view = ReadinessView(
             application: state.plan.application,
             active: state.assignment.region,
             target: target,
             obstacles: found.filter { doubt == nil || !$0.kind.restsOnReports }.map(\.view),
             doubt: doubt ?? (found.isEmpty ? self.doubt(afterMoveOf: state) : nil),
-            notes: notes(about: state, movingTo: target) + (doubt == nil ? planned : []),
+            notes: notes(about: state, movingTo: target),
             since: found.isEmpty ? nil : obstructedSince(state)
         )
         view.isSingleSite = state.plan.isSingleSite ? true : nil

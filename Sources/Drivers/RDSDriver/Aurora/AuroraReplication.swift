@@ -54,7 +54,7 @@ actor AuroraReplication {
             seen.figures[ReplicationFigure.end.rawValue] = Double(end.bytes)
             return seen
         case .secondary(let received, let lag, let enforcesRPO):
-            if enforcesRPO { seen.notes = [rpoNote] + (seen.notes ?? []) }
+            if enforcesRPO { seen.findings = [rpoFinding] }
             // Until it is rebuilt, its position may belong to a history that a failover has abandoned.
             guard own?.isFollowing != false else {
                 nextPoll = start
@@ -66,7 +66,9 @@ actor AuroraReplication {
                 seen.outcome = .failed
             } else if let blockers = preflight?.blockers, !blockers.isEmpty {
                 // Agents look for defects of their steps far less often than this.
-                seen.notes = blockers.map { "postgres.promote would fail: \($0)" } + (seen.notes ?? [])
+                let evidence: String = "postgres.promote would fail: \(blockers.joined(separator: "; "))"
+                let finding = RecoveryFinding(.serverMisconfigured, client.name, evidence, remedy: "correct that")
+                seen.findings = [finding] + (seen.findings ?? [])
                 return seen.warning("it cannot be promoted: \(blockers.joined(separator: "; "))")
             } else if check.isExceeded("warn_above", by: lag) {
                 seen.summary = "warning: \(seen.summary)"
@@ -77,11 +79,13 @@ actor AuroraReplication {
     }
 
     /// Aurora User Guide, "Managing RPOs for Aurora PostgreSQL-based global databases".
-    private var rpoNote: String {
-        """
-        \(client.name) sets rds.global_db_rpo, so after a failover it may pause all commits until another region has caught up: \
-        reset that in its cluster parameter group in \(client.region)
-        """
+    private var rpoFinding: RecoveryFinding {
+        RecoveryFinding(
+            .serverMisconfigured,
+            "\(client.name).rds.global_db_rpo",
+            "\(client.name) sets rds.global_db_rpo, so after a failover it may pause all commits until another region has caught up",
+            remedy: "reset that in its cluster parameter group in \(client.region)"
+        )
     }
 
     private static let pollInterval: Duration = .seconds(30)

@@ -70,12 +70,14 @@ import Testing
         #expect(submit(.failover)?.outcome == .done)
     }
 
-    /// A failover needs less than a planned move.
-    @Test func obstacleOnlyToAPlannedMoveIsANote() throws {
+    @Test func obstacleOnlyToAPlannedMoveFailsReadyToo() throws {
         let plan = Plan.example().switchingOver(by: "postgres.rejoin")
         let view = try Self.readiness(Cluster.healthy(plan))
-        #expect(view.isReady && view.notes.count == 1)
-        #expect(view.notes.first?.hasPrefix("switchover: no agent in a has the database main") == true, "\(view)")
+        #expect(!view.isReady && view.notes.isEmpty)
+        #expect(
+            view.obstacles.first?.reason.hasPrefix("switchover: no agent in a has the database main") == true,
+            "\(view)"
+        )
     }
 
     // MARK: Everyday events

@@ -94,8 +94,6 @@ class Preflight:
         view = ready.view[0]
         # An extended lease expires by itself, and delays only a move from a silent region.
         obstacles = [f"{one['reason']}\n{one.get('remedy', '')}" for one in view["obstacles"] if one.get("code") != "long-lease"]
-        # A problem that blocks only planned moves is a note.
-        obstacles += [note for note in view["notes"] if note.startswith("switchover: ")]
         # A refused move says only that the target is not healthy. A note begins with the root cause, and its evidence follows.
         faults = [note for note in view["notes"] if re.match(rf"[^:;]*\b{view.get('target')}\b[^;]*; ", note)]
         for text in obstacles + faults:
