@@ -10,7 +10,12 @@ package struct SystemSettings: Hashable, Sendable {
     package var text: String { lines.map { $0 + "\n" }.joined() }
 
     /// Why the server accepts no writes; `nil` if it was not fenced.
-    package var fence: String? { lines.last { Self.name(of: $0) == Self.mark }.map { Self.value(of: $0) } }
+    package var fence: String? { value(of: Self.mark) }
+
+    /// `nil` if no line sets it.
+    package func value(of name: String) -> String? {
+        lines.last { Self.name(of: $0) == name }.map { Self.value(of: $0) }
+    }
 
     /// Whether it was a standby when it was fenced, and so has no writes of its own.
     package var wasFencedAsStandby: Bool { lines.contains(Self.standbyMark) }

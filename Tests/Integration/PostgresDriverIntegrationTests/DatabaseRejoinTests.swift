@@ -47,6 +47,23 @@ import Testing
         #expect(printed.text.hasSuffix("follows the source on timeline 2"))
     }
 
+    @Test(arguments: [("ANY 1 (barman, WalReceiver)", true, "sync"), ("*", false, "async"), ("barman", true, "async")])
+    func synchronousReplicationMovesToTheNewPrimary(names: String, isAllowed: Bool, state: String) async throws {
+        let (old, new) = try await host.diverged()
+        try old.execute("ALTER SYSTEM SET synchronous_standby_names = '\(names)'")
+        if isAllowed {
+            try new.execute(
+                "GRANT ALTER SYSTEM ON PARAMETER synchronous_standby_names TO rejoin",
+                "GRANT EXECUTE ON FUNCTION pg_reload_conf() TO rejoin; GRANT pg_read_all_stats TO rejoin"
+            )
+        }
+        try await rejoin(old, to: new).mustRun()
+        #expect(try await eventually { try new.execute("SELECT sync_state FROM pg_stat_replication") == state })
+        #expect(printed.text.contains("GRANT ALTER SYSTEM") != isAllowed, "\(printed.text)")
+        #expect(try old.execute("SHOW synchronous_standby_names") == "", "its commits would hang after a failback")
+        try await host.requireEqual(old, new)
+    }
+
     /// The source's agent would take any other session from a standby for a client that bypasses its fence.
     @Test(arguments: ["", "east"]) func rewindConnectsAsTheAgentAndTheStandbyKeepsItsName(name: String) async throws {
         let (old, new) = try await host.diverged(settings: ServerHost.hints.merging(["log_connections": "on"]) { $1 })

@@ -27,6 +27,8 @@ CREATE ROLE holdfast LOGIN PASSWORD {password} IN ROLE pg_monitor;
 GRANT EXECUTE ON FUNCTION pg_promote(boolean, integer), pg_hba_file_rules(), pg_show_all_file_settings() TO holdfast;
 CREATE ROLE rejoin LOGIN REPLICATION PASSWORD {password} IN ROLE pg_checkpoint, pg_read_all_stats, pg_read_all_settings;
 GRANT EXECUTE ON FUNCTION {for_rewinding} TO rejoin;
+GRANT ALTER SYSTEM ON PARAMETER synchronous_standby_names TO rejoin;
+GRANT EXECUTE ON FUNCTION pg_reload_conf() TO rejoin;
 """
 #: The database of database_shop.py, and its rule for pg_hba.conf.
 SHOP = """

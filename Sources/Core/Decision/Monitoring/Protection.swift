@@ -74,7 +74,7 @@ extension Monitoring {
                 .synchronousLapsed,
                 check.databaseSubject,
                 "\(check.databaseText) replicated synchronously in \(previous.region), but does not in \(active)",
-                remedy: "set synchronous_standby_names there once a standby follows it"
+                remedy: "if the old primary has rejoined and that lasts, set synchronous_standby_names there"
             )
         }
     }

@@ -49,6 +49,7 @@ package struct DatabaseRejoin {
         if let refusal = refusal(toReplace: diverged) { return refusal }
         try await requireStart(after: primary)
         let slots = (try? operation.probe())?.slots ?? []
+        let handover: SynchronousHandover? = await SynchronousHandover(operation)
         primary = try await operation.admitted(to: primary)
         let lock = try await files.lock()
         let method: Method
@@ -75,6 +76,7 @@ package struct DatabaseRejoin {
         context.output("method", method.rawValue)
         operation.reportFollowing(primary)
         reportMissing(slots, at: primary)
+        try await handover?.complete(to: primary)
         try await finishKept()
         return nil
     }
@@ -158,11 +160,24 @@ package struct DatabaseRejoin {
         if try files.isFenced { try await files.stop() }
         guard try await files.hasFirstWAL(with: primary) else { return false }
         try await files.restoreSettingsOfHost()
+        try await removeSlots(takenOverBy: primary)
         try await files.follow(primary.place)
         if try await files.dropRecoveryTargets() { try await files.stop() }
         if let settings = try? await files.control().minSettings { try await files.raiseSettings(to: settings) }
         try await files.start()
         return try await operation.waitUntilFollowing(primary)
+    }
+
+    /// A failover slot that stays behind retains WAL, and keeps the server from synchronising the one of that name.
+    private func removeSlots(takenOverBy primary: ReplicationSource) async throws(PortError) {
+        guard primary.version >= 17, try await !files.isRunning(),
+            let state = try? ReplicationState(of: primary.place.text, within: ServerOperation.timeLimit)
+        else { return }
+        // PostgreSQL allows no other characters, so any other name is not from PostgreSQL.
+        for slot in state.slots
+        where slot.isCopied && !slot.name.isEmpty && slot.name.allSatisfy({ $0.isLetter || $0.isNumber || $0 == "_" }) {
+            try await files.programs.run(["rm", "-rf", "\(files.data)/pg_replslot/\(slot.name)"])
+        }
     }
 
     private func remake(

@@ -130,6 +130,8 @@ GRANT pg_checkpoint, pg_read_all_stats, pg_read_all_settings TO rejoin;
 GRANT EXECUTE ON FUNCTION pg_promote(boolean, integer), pg_hba_file_rules(), pg_show_all_file_settings() TO holdfast;
 GRANT EXECUTE ON FUNCTION pg_ls_dir(text, boolean, boolean), pg_stat_file(text, boolean), pg_read_binary_file(text),
     pg_read_binary_file(text, bigint, bigint, boolean) TO rejoin;
+GRANT ALTER SYSTEM ON PARAMETER synchronous_standby_names TO rejoin;
+GRANT EXECUTE ON FUNCTION pg_reload_conf() TO rejoin;
 EOF
 }
 
@@ -141,6 +143,19 @@ SELECT name || ' = ''' || replace(replace(setting, '\', '\\'), '''', '''''') || 
 WHERE applied AND sourcefile !~ 'postgresql\.auto\.conf$' AND name !~ '_file$|^(data_directory|listen_addresses|port)$'
     AND name !~ '^(unix_socket|ssl|cluster_name|synchronous_standby_names|primary_|recovery_)';
 EOF
+}
+
+# An application on the database's host moves with it. So each rule for the other server's address gets a twin for this one's.
+translate_rules() {
+    for own in $(addresses "$here"); do
+        sql "SELECT format('%s{p;s,%s\\(/[0-9]*\\|[[:space:]]\\+[0-9a-f.:]*\\),%s,}', line_number, address, '$own'::inet::text)
+            FROM pg_hba_file_rules h, unnest(string_to_array('$servers', chr(10))::inet[]) other
+            WHERE coalesce(to_json(h) ->> 'file_name', current_setting('hba_file')) = current_setting('hba_file')
+                AND CASE WHEN netmask IS NULL THEN false
+                WHEN family(address::inet) = family(other) AND family(other) = family('$own'::inet)
+                THEN other & netmask::inet = address::inet & netmask::inet
+                    AND '$own'::inet & netmask::inet <> address::inet & netmask::inet END" | sort -u | sed -i -f - "$hba"
+    done
 }
 
 copy_primary() {
@@ -162,8 +177,9 @@ copy_primary() {
         { echo "# Holdfast: as on $other"; cat "$data/holdfast-settings.conf"; } >>"$settings/postgresql.conf"
     fi
     restart_server
+    translate_rules
     adjust
-    echo "PostgreSQL follows $other, with its settings and rules. See that $hba admits the application of this region"
+    echo "PostgreSQL follows $other, with its settings and rules. If the application runs on other hosts, admit those in $hba"
 }
 
 show_changes() {
