@@ -75,6 +75,8 @@ package struct ConnectionString: Hashable, Sendable {
 
     package var host: String? { settings["hostaddr"] ?? settings["host"] }
 
+    package var user: String? { settings["user"] }
+
     /// Whether it leads to a server of this host.
     package var isLocal: Bool { usesSocket || ["localhost", "127.0.0.1", "::1"].contains(host) }
 

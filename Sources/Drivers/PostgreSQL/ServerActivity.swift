@@ -19,6 +19,7 @@ package struct ClientSession: Hashable, Sendable {
     package var isSuperuser: Bool
     /// The transaction in which it has written, if that is still open.
     package var transaction: UInt32?
+    package var usesTLS: Bool = false
 
     /// Whether it is a superuser's with one of PostgreSQL's own programs, or a backup tool's.
     package var isAdministration: Bool { isSuperuser && Self.tools.contains { program.hasPrefix($0) } }
@@ -107,8 +108,8 @@ package final class ActivityProbe: Sendable {
         WHERE s.setrole = 0 AND d.datallowconn AND starts_with(c, '\(TableFenceScript.marker)=');
         SELECT a.usename AS role, a.datname AS database,
             a.application_name AS program, host(a.client_addr) AS address, a.client_port AS port, r.rolsuper AS superuser,
-            a.backend_xid AS transaction
-        FROM pg_stat_activity a JOIN pg_roles r ON r.oid = a.usesysid
+            a.backend_xid AS transaction, t.ssl
+        FROM pg_stat_activity a JOIN pg_roles r ON r.oid = a.usesysid LEFT JOIN pg_stat_ssl t USING (pid)
         WHERE a.backend_type = 'client backend' AND a.application_name <> 'holdfast' AND a.client_port IS NOT NULL AND a.state IS NOT NULL
         LIMIT \(maxSessions)
         """
@@ -129,7 +130,8 @@ extension ClientSession {
             program: row.text("program") ?? "",
             endpoint: address.map { Endpoint($0, port: row.text("port").flatMap { UInt16($0) } ?? 0) },
             isSuperuser: row.flag("superuser"),
-            transaction: row.text("transaction").flatMap { UInt32($0) }
+            transaction: row.text("transaction").flatMap { UInt32($0) },
+            usesTLS: row.flag("ssl")
         )
     }
 }

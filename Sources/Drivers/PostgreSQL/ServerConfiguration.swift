@@ -10,6 +10,8 @@ package struct ClientLogin: Hashable, Sendable {
     package var isIPv6: Bool = false
     /// The address from which it would connect, where that is known.
     package var address: String?
+    /// `nil` where that is unknown.
+    package var usesTLS: Bool?
 }
 
 extension ClientSession {
@@ -20,12 +22,26 @@ extension ClientSession {
             case let address?: address == "::1" || address.hasPrefix("127.") ? .loopback : .network
             }
         let isIPv6: Bool = endpoint?.address.description.contains(":") == true
-        return ClientLogin(role: role, database: database, route: route, isIPv6: isIPv6)
+        return ClientLogin(
+            role: role,
+            database: database,
+            route: route,
+            isIPv6: isIPv6,
+            usesTLS: route == .socket ? nil : usesTLS
+        )
     }
 }
 
 /// A server's configuration files as they are on disk, parsed by the server itself.
 package struct ServerConfiguration {
+    /// A standby, or a program such as `pg_receivewal`.
+    package struct Replica: Hashable, Sendable {
+        /// Its `application_name`.
+        package let name: String
+        package let address: String
+        package let role: String
+    }
+
     /// What the connecting role must be allowed to execute.
     package static let functions: [String] = ["pg_hba_file_rules()", "pg_show_all_file_settings()"]
 
@@ -54,6 +70,18 @@ package struct ServerConfiguration {
         let query: String = "SELECT sender_host, sender_port FROM pg_stat_wal_receiver WHERE status = 'streaming'"
         let row: PostgresRow? = try connection.simpleQuery(query).first
         return row?.text("sender_host").map { ($0, row?.integer("sender_port")) }
+    }
+
+    /// Those that stream its WAL, without base backups and logical decoding. One that has reconnected counts once.
+    package func replicas() throws(PostgresFailure) -> [Replica] {
+        let query: String = """
+            SELECT DISTINCT r.application_name AS name, coalesce(host(r.client_addr), 'local') AS address, r.usename AS role
+            FROM pg_stat_replication r JOIN pg_stat_activity a USING (pid)
+            WHERE r.state IN ('streaming', 'catchup') AND a.datid IS NULL AND r.application_name <> 'pg_basebackup' ORDER BY 1, 2
+            """
+        return try connection.simpleQuery(query).map {
+            Replica(name: $0.text("name") ?? "", address: $0.text("address") ?? "", role: $0.text("role") ?? "")
+        }
     }
 
     /// Whether all transactions are read-only by default, which a promotion does not change.
@@ -89,10 +117,12 @@ package struct ServerConfiguration {
             WITH login AS (
                 SELECT oid, rolname, rolsuper, \(TableFenceScript.quoted(login.database))::text AS db,
                     '\(login.route.rawValue)'::text AS route, '\(login.isIPv6 ? "::" : "0.0.0.0")'::text AS any_mask,
-                    \(login.address.map(TableFenceScript.quoted) ?? "NULL")::inet AS origin
+                    \(login.address.map(TableFenceScript.quoted) ?? "NULL")::inet AS origin,
+                    '\(login.usesTLS.map { $0 ? "hostssl" : "hostnossl" } ?? "host")'::text AS own_type
                 FROM pg_roles WHERE rolname = \(TableFenceScript.quoted(login.role))
             ), rules AS (
                 SELECT h.* FROM login r, pg_hba_file_rules() WITH ORDINALITY h WHERE h.error IS NULL
+                AND (h.type NOT IN ('hostssl', 'hostnossl') OR own_type IN ('host', h.type))
                 AND CASE WHEN origin IS NULL OR h.netmask IS NULL THEN origin IS NULL OR h.type <> 'local'
                     WHEN family(origin) <> family(h.address::inet) THEN false
                     ELSE origin & h.netmask::inet = h.address::inet & h.netmask::inet END
@@ -109,7 +139,7 @@ package struct ServerConfiguration {
                 AND (route <> 'network' OR h.address !~ '^(127[.].*|::1|localhost)$' OR h.database <> '{all}' OR h.user_name <> '{all}')
                 AND NOT EXISTS (SELECT FROM rules x WHERE x.auth_method = 'reject' AND x.ordinality < h.ordinality AND CASE
                     WHEN x.type = 'local' THEN h.type = 'local' OR route = 'socket'
-                    WHEN x.type NOT IN ('host', h.type) THEN false
+                    WHEN x.type NOT IN ('host', h.type, own_type) THEN false
                     WHEN x.address = 'all' OR x.netmask = any_mask THEN h.type <> 'local' OR route <> 'socket'
                     WHEN x.netmask IS NULL OR h.netmask IS NULL THEN x.address = h.address
                     WHEN family(x.address::inet) <> family(h.address::inet) THEN false

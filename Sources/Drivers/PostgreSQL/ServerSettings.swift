@@ -6,6 +6,10 @@ package struct ServerSettings: Sendable {
     package let serverAddress: String?
     /// The address of this host, as the server sees it; `nil` on the Unix socket.
     package let clientAddress: String?
+    /// The logical slots that are meant to survive a promotion (PostgreSQL 17, 47.2.3).
+    package let failoverSlots: Set<String>
+    /// Those of which it has a copy that would survive its own.
+    package let synchronizedSlots: Set<String>
 
     package init(at place: String, within limit: Duration) throws(PostgresFailure) {
         let rows: [PostgresRow] = try PostgresConnection(place, until: .now + limit).simpleQuery(Self.query)
@@ -13,6 +17,8 @@ package struct ServerSettings: Sendable {
         }
         values = Dictionary(pairs) { first, _ in first }
         (serverAddress, clientAddress) = (rows.first?.text("server"), rows.first?.text("client"))
+        failoverSlots = Set(rows.compactMap { $0.text("slot") })
+        synchronizedSlots = Set(rows.filter { $0.flag("synchronized") }.compactMap { $0.text("slot") })
     }
 
     /// The names of the settings that both know, and that differ.
@@ -25,6 +31,8 @@ package struct ServerSettings: Sendable {
     /// exceptions only tune a host.
     private static let query: String = """
         SELECT host(inet_server_addr()) AS server, host(inet_client_addr()) AS client;
+        SELECT slot_name AS slot, later ->> 'synced' = 'true' AND NOT temporary AND later ->> 'invalidation_reason' IS NULL AS synchronized
+        FROM (SELECT *, to_jsonb(s) AS later FROM pg_replication_slots s) slots WHERE later ->> 'failover' = 'true';
         SELECT name, CASE WHEN source = 'session' THEN concat(reset_val, unit)
             WHEN name = 'TimeZone' THEN regexp_replace(setting, '^Etc/', '') ELSE current_setting(name) END AS value
         FROM pg_settings

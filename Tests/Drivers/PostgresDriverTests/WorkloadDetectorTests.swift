@@ -107,6 +107,14 @@ private struct Story: CustomTestStringConvertible {
     }
 
     func run(checkIsFailing: Bool = false, quotesLogs: Bool = true) -> [(second: Int, symptom: Symptom)] {
+        play { $0.symptoms(checkIsFailing: checkIsFailing, quotesLogs: quotesLogs, at: $1) }
+    }
+
+    func activity(at second: Int) -> ClientActivity? {
+        play { detector, _ in [detector.activity] }.first { $0.0 == second }?.1 ?? nil
+    }
+
+    private func play<Value>(_ read: (WorkloadDetector, Instant) -> [Value]) -> [(Int, Value)] {
         var detector = WorkloadDetector(of: "main")
         var database = WorkloadSample.Database()
         var rows: [String: Int] = [:]
@@ -135,9 +143,7 @@ private struct Story: CustomTestStringConvertible {
                 ),
                 at: now
             )
-            return detector.symptoms(checkIsFailing: checkIsFailing, quotesLogs: quotesLogs, at: now).map {
-                (second, $0)
-            }
+            return read(detector, now).map { (second, $0) }
         }
     }
 }
@@ -492,5 +498,33 @@ struct WorkloadDetectorTests {
             ]
         )
         #expect(entry.pid == 42 && entry.second == 5.25 && entry.quotedNames == ["orders"])
+    }
+}
+
+/// What a move compares of its source and its target (safety contract, 3.20).
+@Suite struct ClientActivityTests {
+    private func promoted(_ event: @escaping @Sendable (inout Round) -> Void) -> Story {
+        Story("promoted", event, always: { if $0.second < 0 { $0.sample.isStandby = true } })
+    }
+
+    @Test func steadyCommitsEndSoonAfterTheLastOne() {
+        let story = Story("idle") { $0.idle() }
+        #expect(story.activity(at: -5) == ClientActivity(hasCommitted: true, isSteady: true, writers: ["shop"]))
+        #expect(story.activity(at: 10) == ClientActivity(hasCommitted: true, writers: ["shop"]))
+    }
+
+    @Test func countersFromBeforeThePromotionProveNoCommit() {
+        let story = promoted { $0.idle() }
+        #expect(story.activity(at: -5) == nil && story.activity(at: 55) == ClientActivity())
+        #expect(story.activity(at: 60)?.hasCommitted == true && story.activity(at: 60)?.isSteady == false)
+    }
+
+    @Test(arguments: [true, false]) func onlyARoleWithoutSessionsIsRefused(disconnects: Bool) {
+        let story = promoted {
+            $0.idle()
+            $0.refuse(disconnects: disconnects)
+        }
+        #expect(story.activity(at: 5)?.refused == (disconnects ? ["shop"] : []))
+        #expect(story.activity(at: 60)?.refused == [] && story.activity(at: 85)?.suspect == ["shop"])
     }
 }

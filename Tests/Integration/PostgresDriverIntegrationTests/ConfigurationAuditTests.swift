@@ -60,6 +60,42 @@ import Testing
             }
             #expect(admitted == expected, "\(rule)")
         }
+        for (rule, expected) in [
+            "hostnossl all all all md5": [false], "hostnossl all all all reject\nhost all all all md5": [true],
+        ] {
+            try write(rule, to: "pg_hba.conf", of: server)
+            let files = try configuration(of: server)
+            let admitted = try [false, true].filter {
+                try files.mayAdmit(ClientLogin(role: "shop", database: "shop", route: .network, usesTLS: $0))
+            }
+            #expect(admitted == expected, "\(rule)")
+        }
+    }
+
+    @Test func replicaThatIsNotListedWouldBeStranded() async throws {
+        let (host, primary) = (try ServerHost(), try PostgresServer())
+        let standby = try PostgresServer(following: primary)
+        let audit = ConfigurationAudit(
+            ConfiguredDatabase(
+                DatabaseDefinition(
+                    dsnVariable: "DSN",
+                    server: try host.operation(on: primary, source: standby).definition
+                ),
+                named: "main",
+                environment: ["DSN": primary.place(), "SOURCE": standby.place()]
+            )
+        )
+        func stranded(among count: Int) async throws -> [String] {
+            let query = "SELECT count(*) FROM pg_stat_replication WHERE state = 'streaming'"
+            #expect(try await eventually { try primary.execute(query) == "\(count)" })
+            await audit.refresh()
+            let seen = Observation(outcome: .passed, summary: "", took: .zero, figures: ["standbys": 1])
+            return (audit.annotate(seen, in: "a").findings ?? []).filter { $0.code == .replicationStops }.map(\.subject)
+        }
+        #expect(try await stranded(among: 1) == [])
+        let replica = try PostgresServer(following: primary, settings: ["cluster_name": "warehouse"])
+        defer { withExtendedLifetime(replica) {} }
+        #expect(try await stranded(among: 2).map { $0.hasPrefix("warehouse@") } == [true])
     }
 
     @Test func standbyThatWouldRefuseAWriterIsMisconfigured() async throws {

@@ -180,13 +180,17 @@ extension Monitoring {
         case .report(let report): return take(report, from: agent, of: region)
         case _ where agents[agent]?.region != region: return []
         // These are frequent during an incident, and must not make a running step ask about its hook again.
-        case .hello(let hello) where agents[agent]?.changesOnlySymptoms(hello) == true:
+        case .hello(let hello) where agents[agent]?.changesOnlyWorkload(hello) == true:
+            let changesClients: Bool = agents[agent]?.hello?.databases != hello.databases
             agents.changeConnection(agent) { _ = $0.take(hello, at: context.now.instant) }
-            return []
+            guard changesClients else { return [] }
+            noteClients(of: agent)
+            return noteWrittenDatabases(of: agent)
         case .hello(let hello):
             _ = noteWrittenDatabases(of: agent)
             var isDuplicate = false
             agents.changeConnection(agent) { isDuplicate = $0.take(hello, at: context.now.instant) }
+            noteClients(of: agent)
             return (isDuplicate ? [.twoHosts(agent)] : []) + noteWrittenDatabases(of: agent) + [.agentGreeted(agent)]
         case .hookOutput(let output): return [.hookPrinted(output)]
         case .hookStatus(let status): return [.hookAnswered(status, from: agent)]
@@ -249,9 +253,12 @@ extension AgentView {
         !hasReported || awayUntil != nil || heardAt + silence <= now
     }
 
-    fileprivate func changesOnlySymptoms(_ newer: AgentHello) -> Bool {
-        guard !awaitsHello, var older = hello, older.symptoms != newer.symptoms else { return false }
+    fileprivate func changesOnlyWorkload(_ newer: AgentHello) -> Bool {
+        guard !awaitsHello, var older = hello, older != newer else { return false }
         older.symptoms = newer.symptoms
+        for (index, database) in zip(older.databases.indices, newer.databases) {
+            older.databases[index].clients = database.clients
+        }
         return older == newer
     }
 

@@ -66,6 +66,7 @@ struct Monitoring: Layer {
     var verdicts = Verdicts()
     var leases: Leases
     var writtenDatabases = WrittenDatabases()
+    var clientHistory = ClientHistory()
     var needs = DependencyProbes()
     var pauses: [ApplicationID: PauseWatch] = [:]
     var disruptions = Disruptions()

@@ -98,6 +98,7 @@ extension Recovery {
         execution.hookAgents = monitoring.hookAgents(for: header.application)
         execution.hasSecrets = secrets(of: header) != nil
         execution.pendingHealth = monitoring.pendingHealth(after: header)
+        execution.clients = clients(after: header)
         execution.checksPassedAt = [:]
         for check in execution.awaitedChecks {
             execution.checksPassedAt[check] = monitoring.passedAt(check, of: header.application, in: header.target)
@@ -209,6 +210,7 @@ extension Recovery {
             guard case .execution(let id, application) = subject, let move = cluster.executions[id]?.state,
                 move.header.isMove, move.header.target == region, move.hasDoneEveryStep
             else { continue }
+            if awaitsClients(of: move) { continue }
             settle(subject, "writes work in \(region)")
         }
     }

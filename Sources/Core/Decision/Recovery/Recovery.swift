@@ -31,6 +31,7 @@ struct Recovery: Layer {
     var dnsWatch = DNSWatch()
     var obstacleWatch = ObstacleWatch()
     var overdueMoves = OverdueMoves()
+    var refusedMoves = RefusedMoves()
     var catchUps: [CatchUpProbe.Owner: CatchUpProbe] = [:]
     var deferredMoves: [DeferredMove] = []
     /// Since when each open proposal has had its votes and its proof: its source has taken no writes since.
@@ -80,6 +81,7 @@ struct Recovery: Layer {
             (printed, dnsWatch, obstacleWatch) = (PrintedLines(), DNSWatch(), ObstacleWatch())
             (votedAt, acceptedLosses, fencingHooks) = ([:], [:], FencingHooks())
             (overdueMoves, catchUps, deferredMoves, heldSecrets) = (OverdueMoves(), [:], [], [:])
+            refusedMoves = RefusedMoves()
         case .planReplaced(let before, let plan):
             notifyOfEndedTrip(of: before, because: "\(before.assignment.region) is its home region from now on")
             forgetDrills(of: before.plan, replacedBy: plan)

@@ -48,6 +48,7 @@ extension Recovery {
             reviewPreparation(of: state)
             reviewDowntime(of: state)
             reviewDNSDowntime(of: state)
+            reviewRefusedLogins(of: state)
             // Only the first triggered scenario counts: two would take turns at being denied and paging.
             for scenario in state.plan.scenarios where reviewTrigger(of: scenario, for: application) { return }
             moves.since[application] = nil

@@ -302,7 +302,7 @@ extension ClusterState {
             fixBasis(of: header)
             unended[header.application, default: []].insert(header.id)
             count(header, at: time)
-        case .ended(let id, let outcome, _):
+        case .ended(let id, let outcome, _, _):
             guard let header = executions[id]?.state.header else { return }
             unended[header.application]?.remove(id)
             noteEnd(of: header, outcome, at: time)

@@ -101,7 +101,7 @@ extension ClusterState {
         case .stepEnded(_, let step, _, false, .succeeded(let outputs, _), _) where header.isMove && !outputs.isEmpty:
             applications[header.application]?.cold.outputs[header.target, default: [:]][step] = outputs
             if applications[header.application]?.assignment.isActivated == true { plansPosition = position }
-        case .ended(_, let outcome, _) where header.isRehearsal && outcome != .aborted:
+        case .ended(_, let outcome, _, _) where header.isRehearsal && outcome != .aborted:
             applications[header.application]?.cold.rehearsals[header.target] = RehearsalResult(execution)
         case .started, .stepStarted, .stepEnded, .stepPassedOver, .stepSkipped, .stepRetried, .aborted, .ended: break
         }

@@ -123,7 +123,8 @@ package indirect enum ExecutionEvent: Hashable, Codable, Sendable {
     /// An abort of the execution was requested.
     case aborted(execution: ExecutionID, by: OperatorName?, reason: String)
     /// An execution ended.
-    case ended(execution: ExecutionID, outcome: ExecutionOutcome, reason: String)
+    /// - Parameter clientsCommitted: whether clients have committed in the target of a move; `nil` if none was awaited.
+    case ended(execution: ExecutionID, outcome: ExecutionOutcome, reason: String, clientsCommitted: Bool? = nil)
 }
 
 extension ExecutionEvent {
@@ -132,7 +133,7 @@ extension ExecutionEvent {
         case .started(let header): header.id
         case .stepStarted(let execution, _, _, _, _, _), .stepEnded(let execution, _, _, _, _, _),
             .stepPassedOver(let execution, _, _), .stepSkipped(let execution, _, _, _),
-            .stepRetried(let execution, _, _, _), .aborted(let execution, _, _), .ended(let execution, _, _):
+            .stepRetried(let execution, _, _, _), .aborted(let execution, _, _), .ended(let execution, _, _, _):
             execution
         }
     }
@@ -165,7 +166,7 @@ extension ExecutionEvent {
         case .stepSkipped(_, let step, let by, let reason): "\(execution): \(step) skipped\(by.byline): \(reason)"
         case .stepRetried(_, let step, let by, let reason): "\(execution): \(step) tried again by \(by): \(reason)"
         case .aborted(_, let by, let reason): "\(execution) aborted\(by.byline): \(reason)"
-        case .ended(_, let outcome, let reason):
+        case .ended(_, let outcome, let reason, _):
             "\(execution) ended, \(outcome.rawValue)\(reason.isEmpty ? "" : ": " + reason)"
         }
     }

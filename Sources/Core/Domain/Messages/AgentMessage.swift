@@ -254,6 +254,8 @@ package struct DatabaseDescription: Hashable, Codable, Sendable {
     package var reason: String?
     /// The command that starts its server on the agent's host; `nil` unless the server is stopped.
     package var startCommand: String?
+    /// What its clients do; `nil` unless it is a primary that the agent has sampled.
+    package var clients: ClientActivity?
 
     package init(
         name: DatabaseName,

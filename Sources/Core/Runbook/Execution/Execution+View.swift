@@ -69,6 +69,7 @@ extension Execution {
         if let refusedWrites, state.hasDoneEveryStep {
             return ["writes to work in \(state.header.target): \(refusedWrites)"]
         }
+        if clientsAwaitedUntil != nil { return ["clients to commit in \(state.header.target)"] }
         return state.steps.compactMap { progress in
             if let text = movingText(of: progress, upcoming, at: now) {
                 return "\(progress.isBeingUndone ? "undoing " : "")\(progress.step.id) \(text)"

@@ -27,12 +27,16 @@ package struct Execution: Hashable, Sendable {
     package var hookAgents: [HookAgent] = []
     /// Why customers' writes fail in the target of a move; `nil` where nothing is known to refuse them.
     package var refusedWrites: String?
+    /// How the clients of a move's source fare in its target; `nil` if none is expected.
+    package var clients: Clients?
     /// What keeps the cold target of a move from counting as healthy; `nil` if nothing does.
     package var pendingHealth: PendingHealth?
     /// For each of ``awaitedChecks`` that is up in the target: since when most agents have probed it successfully.
     package var checksPassedAt: [CheckID: Instant] = [:]
     /// The deadline at which a move whose steps are all done fails if writes are still refused.
     var writesAwaitedUntil: Instant?
+    /// The deadline at which it ends unverified if no client has committed.
+    var clientsAwaitedUntil: Instant?
 
     /// An execution of which nothing but its header is known.
     package init(_ header: ExecutionHeader) { state = ExecutionState(header: header) }
@@ -84,6 +88,15 @@ package struct Execution: Hashable, Sendable {
 }
 
 extension Execution {
+    /// How the clients of a move's source fare in its target (safety contract, 3.20).
+    package enum Clients: Hashable, Sendable {
+        /// They have yet to commit, and may take this long after the last step.
+        case awaited(timeout: Duration)
+        case committed
+        /// Their logins keep being refused.
+        case refused(reason: String)
+    }
+
     /// A critical check that has not passed in a region that was just built.
     package struct PendingHealth: Hashable, Sendable {
         let reason: String

@@ -64,7 +64,9 @@ struct ExecutionPass {
         guard execution.ending == nil else { return }
         let instants =
             execution.watches.values.map(\.nextInstant) + state.upcoming.compactMap(beginsAt)
-            + [execution.writesAwaitedUntil.map { min($0, now.instant + Self.writeCheckInterval) }].compactMap { $0 }
+            + [execution.writesAwaitedUntil, execution.clientsAwaitedUntil].compactMap { deadline in
+                deadline.map { min($0, now.instant + Self.writeCheckInterval) }
+            }
         guard let next = instants.min(), next != execution.wakesAt else { return }
         execution.wakesAt = next
         // Inserted first, so a caller that answers an effect synchronously does not mistake this for newer than the
@@ -249,22 +251,42 @@ extension ExecutionPass {
     private mutating func endWhenWritable() {
         let health: Execution.PendingHealth? = execution.pendingHealth
         let refusal: String? = execution.refusedWrites.map { "no write works in \(header.target): \($0)" }
-        guard header.isMove, let fault = refusal ?? health?.reason else { return endForward() }
+        guard header.isMove, let fault = refusal ?? health?.reason else {
+            execution.writesAwaitedUntil = nil
+            return endWhenClientsCommit()
+        }
+        execution.clientsAwaitedUntil = nil
         let end = execution.writesAwaitedUntil ?? now.instant + (health?.timeout ?? Self.writeTimeout)
         execution.writesAwaitedUntil = end
         guard now.instant >= end else { return }
         self.end(.failed, reason: "every step is done, but \(fault)")
     }
 
+    /// The agent's own write says nothing about the application's role, address or password.
+    private mutating func endWhenClientsCommit() {
+        switch execution.clients {
+        case nil: endForward()
+        case .committed: endForward(clientsCommitted: true)
+        case .refused(let reason): end(.failed, reason: reason, clientsCommitted: false)
+        case .awaited(let timeout):
+            let end: Instant = execution.clientsAwaitedUntil ?? now.instant + timeout
+            execution.clientsAwaitedUntil = end
+            if now.instant >= end { endForward(clientsCommitted: false) }
+        }
+    }
+
     private static var writeTimeout: Duration { .seconds(20) }
     private static var writeCheckInterval: Duration { .seconds(1) }
 
-    private mutating func endForward() {
+    private mutating func endForward(clientsCommitted: Bool? = nil) {
         let isUnproven: Bool = state.steps.contains { $0.flaw != nil && $0.step.testsBackup }
         guard header.kind != .drill || !isUnproven else { return endFailedDrill() }
         let flaws = state.steps.compactMap(\.flaw)
-        guard !flaws.isEmpty else { return end(.succeeded, reason: "all steps completed") }
-        end(.succeededWithFailures, reason: flaws.joined(separator: "; "))
+        end(
+            flaws.isEmpty ? .succeeded : .succeededWithFailures,
+            reason: flaws.isEmpty ? "all steps completed" : flaws.joined(separator: "; "),
+            clientsCommitted: clientsCommitted
+        )
     }
 
     /// It stays open until the move is proposed or denied, so that no crash in between can lose the operator's request.
@@ -284,10 +306,14 @@ extension ExecutionPass {
         end(.failed, reason: "these steps can never start: " + stuck.joined(separator: "; "))
     }
 
-    mutating func end(_ outcome: ExecutionOutcome, reason: String) {
+    mutating func end(_ outcome: ExecutionOutcome, reason: String, clientsCommitted: Bool? = nil) {
         execution.watches = [:]
         execution.nextTries = [:]
-        record(.execution(.ended(execution: header.id, outcome: outcome, reason: reason)))
+        record(
+            .execution(
+                .ended(execution: header.id, outcome: outcome, reason: reason, clientsCommitted: clientsCommitted)
+            )
+        )
     }
 
     /// Schedules the next attempt of every step in backoff, and clears the schedule of all others.

@@ -26,6 +26,8 @@ package struct ExecutionState: Hashable, Sendable {
     package internal(set) var succeeded: [StepID] = []
     package internal(set) var startedAt: Timestamp?
     package internal(set) var endedAt: Timestamp?
+    /// Whether clients had committed in the target of a move when it ended; `nil` if none was awaited.
+    package private(set) var clientsCommitted: Bool?
 
     init(header: ExecutionHeader) {
         self.header = header
@@ -125,9 +127,9 @@ package struct ExecutionState: Hashable, Sendable {
             takeSkipOrRetry(.skipped(by: operatorName, reason: reason), on: step, at: time)
         case .stepRetried(_, let step, _, _): takeSkipOrRetry(.retried, on: step, at: time)
         case .aborted(_, let operatorName, let reason): beginAbort(by: operatorName, reason: reason, at: time)
-        case .ended(_, let outcome, let reason):
+        case .ended(_, let outcome, let reason, let committed):
             phase = .ended(outcome, reason: reason)
-            endedAt = time
+            (endedAt, clientsCommitted) = (time, committed)
         }
     }
 

@@ -102,8 +102,27 @@ final class ConfigurationAudit: Sendable {
             found += try comparison.findings(at: place, configuration, comparesLogins: mayReadFiles)
         } else {
             comparison.forgetSettings()
+            found += try unknownReplicas(among: configuration.replicas())
         }
         return found + scanDatabases(at: place, isStandby: isStandby)
+    }
+
+    /// The replicas beyond the servers that agent.yaml lists. They are counted, because a server may connect from
+    /// another address than it is reached at.
+    private func unknownReplicas(among replicas: [ServerConfiguration.Replica]) -> [RecoveryFinding] {
+        let listed: [ConnectionString] = database.source.flatMap { try? ConnectionString($0).servers } ?? []
+        let known: [ServerConfiguration.Replica] =
+            replicas.filter { replica in listed.contains { $0.host == replica.address } }
+            + replicas.filter { replica in listed.contains { $0.user == replica.role } }
+        return (known + replicas).unique.dropFirst(max(listed.count, 1)).map {
+            RecoveryFinding(
+                .replicationStops,
+                "\($0.name)@\($0.address)",
+                "sends its WAL to \($0.name) at \($0.address), which Holdfast would not point at a new primary",
+                remedy:
+                    "list it in server.source_dsn_file and add a postgres.follow step, or accept this if it follows by itself"
+            )
+        }
     }
 
     /// A scan connects to every database, so it runs for a hundredth of the time, and at least once a minute.

@@ -167,6 +167,7 @@ package struct PostgresChecks: Sendable {
             sampler.countTestWrite(state)
             description.reason = state.refusalOfWrites
             description.takesWrites = description.reason == nil
+            if description.reason == nil { description.clients = await workload.activityOfPrimary() }
         case .failure(let failure) where !failure.isOurs:
             (description.takesWrites, description.reason) = (false, failure.message)
             description.startCommand = sampler.commandToStart

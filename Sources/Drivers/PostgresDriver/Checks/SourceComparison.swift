@@ -38,7 +38,16 @@ final class SourceComparison: Sendable {
                 let evidence: String =
                     "has \(name) = '\(own.values[name] ?? "")', but its primary has '\(source.values[name] ?? "")'"
                 return RecoveryFinding(.settingDiffers, name, evidence, remedy: "set the same value on both")
-            }
+            } + source.failoverSlots.subtracting(own.synchronizedSlots).sorted().map(Self.missingSlot)
+    }
+
+    private static func missingSlot(_ name: String) -> RecoveryFinding {
+        RecoveryFinding(
+            .replicationStops,
+            name,
+            "has no synchronised copy of the failover slot \(name), so after a move its reader receives nothing",
+            remedy: "set sync_replication_slots, hot_standby_feedback and primary_slot_name there, and see its log"
+        )
     }
 
     private func refusedClients(by configuration: ServerConfiguration) throws(PostgresFailure) -> [RecoveryFinding] {
@@ -46,7 +55,9 @@ final class SourceComparison: Sendable {
         var found: [RecoveryFinding] = []
         for login in writers.keys.sorted(by: { ($0.role, $0.database) < ($1.role, $1.database) }) {
             if try configuration.mayAdmit(login) { continue }
-            let origin: String = login.address.map { " from \($0)" } ?? ""
+            let origin: String =
+                (login.address.map { " from \($0)" } ?? "")
+                + (login.usesTLS.map { $0 ? ", with TLS," : ", without TLS," } ?? "")
             found.append(
                 RecoveryFinding(
                     writers[login]?.writes == true ? .clientRefused : .notChecked,

@@ -10,12 +10,18 @@ struct WorkloadDetector: Sendable {
     private var stalls = StallDetector()
     private var logins = LoginDetector()
     private var clients = ClientFailureDetector()
+    private var activities = ClientActivityDetector()
     private var crashes = CrashDetector()
     private var wal = WALProgressDetector()
     private var evidence = WorkloadEvidence()
     private var problems: [WorkloadProblem] = []
     /// The problem that has paged for each impact, and when it was last seen.
     private var paging: [Symptom.Impact: (problem: WorkloadProblem, summary: String, at: Instant)] = [:]
+
+    /// What the clients do; `nil` unless the last reading has found a primary that takes writes.
+    private(set) var activity: ClientActivity?
+    /// When the server was last found to be a standby, or fenced.
+    private(set) var closedAt: Instant?
 
     init(of name: DatabaseName) { self.name = name }
 
@@ -28,6 +34,7 @@ struct WorkloadDetector: Sendable {
     mutating func handle(_ reading: WorkloadReading, at now: Instant) {
         evidence.record(reading, at: now)
         var retention: Duration = Self.recoveryTime
+        activity = nil
         switch reading.sample {
         case .success(let sample): problems = problems(in: sample, reading, at: now)
         case .failure(let failure):
@@ -73,13 +80,18 @@ struct WorkloadDetector: Sendable {
         var found: [WorkloadProblem] = wal.problems(in: interval)
         guard !sample.isStandby, !sample.isFenced else {
             (writes, stalls, logins) = (FailedWriteDetector(), StallDetector(), LoginDetector())
-            clients = ClientFailureDetector()
+            (clients, activities, closedAt) = (ClientFailureDetector(), ClientActivityDetector(), now)
             return sample.isFenced ? [] : found
         }
         let refusals: [RefusedLogin] = logins.refusals(in: interval.log, after: interval.previous)
         found += writes.problems(in: interval, refusals: refusals)
         found += stalls.problems(in: sample, writes: writes, at: now)
         found += logins.problems(in: interval, refusals: refusals, writes: writes)
+        if sample.databases.values.contains(where: { $0.tables?.isFenced == true }) {
+            (activities, closedAt) = (ClientActivityDetector(), now)
+        } else {
+            activity = activities.activity(in: interval, refusals: refusals, writes: writes)
+        }
         let hasOtherCause: Bool = found.contains { $0.kind < .failingClients }
         return found + clients.problems(in: interval, writes: writes, hasOtherCause: hasOtherCause)
     }

@@ -30,7 +30,11 @@ actor WorkloadWatch {
     {
         failingSince = checkIsFailing ? failingSince ?? now : nil
         suspiciousSince = detector.isSuspicious ? suspiciousSince ?? now : nil
-        let isUrgent: Bool = [failingSince, suspiciousSince].contains { $0.map { now - $0 < Self.maxUrgency } == true }
+        // A move waits for the first commit on its new primary.
+        let awaitedSince: Instant? = detector.activity?.hasCommitted == false ? detector.closedAt : nil
+        let isUrgent: Bool = [failingSince, suspiciousSince, awaitedSince].contains {
+            $0.map { now - $0 < Self.maxUrgency } == true
+        }
         guard isUrgent || sampledAt.map({ now - $0 >= Self.interval }) ?? true,
             let place = try? database.place(), let idle = sampler
         else { return throttle.reported }
@@ -52,6 +56,12 @@ actor WorkloadWatch {
         let found: [Symptom] = detector.symptoms(checkIsFailing: checkIsFailing, quotesLogs: quotesLogs, at: now)
         throttle.offer(found, checkIsFailing: checkIsFailing, at: now)
         return throttle.reported
+    }
+
+    /// For a server that has just taken a test write. If the last reading was of a standby, the next one is due at once.
+    func activityOfPrimary() -> ClientActivity? {
+        if detector.activity == nil { sampledAt = nil }
+        return detector.activity
     }
 
     private static let interval: Duration = .seconds(5)

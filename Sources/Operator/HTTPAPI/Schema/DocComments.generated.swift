@@ -358,6 +358,7 @@ extension DocComments {
         ExecutionEvent/stepRetried An operator retried a step.
         ExecutionEvent/aborted An abort of the execution was requested.
         ExecutionEvent/ended An execution ended.
+        ExecutionEvent/ended.clientsCommitted Whether clients have committed in the target of a move; absent if none was awaited.
         ExecutionHeader The header of an execution: all that is fixed from its start.
         ExecutionHeader.drill Which drill of the plan it is, or is part of; otherwise absent. A move of a drill is `manual`, because it is a real one.
         ExecutionHeader.order The operator who started the drill manually, or reran a runbook, and the reason.

@@ -126,7 +126,7 @@ struct ExecutionTrail: Sendable {
             decisions.append(Decision(at: time, by: by, action: .retried, reason: reason, step: step))
         case .aborted(_, let by, let reason):
             decisions.append(Decision(at: time, by: by, action: .aborted, reason: reason))
-        case .ended(let id, _, _): hasEnded = id == execution.id
+        case .ended(let id, _, _, _): hasEnded = id == execution.id
         case .started, .stepPassedOver: break
         }
     }

@@ -28,7 +28,7 @@ struct StandaloneHistory {
             self.store = store
             try store.forEachEvent { event in
                 if case .plan(.applied(let applied, _, _, _, _)) = event { version = applied }
-                if case .execution(.ended(let id, _, _)) = event { open.remove(id) }
+                if case .execution(.ended(let id, _, _, _)) = event { open.remove(id) }
                 guard case .execution(.started(let header)) = event else { return }
                 open.insert(header.id)
                 executions += 1

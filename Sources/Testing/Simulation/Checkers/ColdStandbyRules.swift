@@ -27,7 +27,7 @@ struct ColdStandbyRules: Checker {
             guard header.kind == .drill, world.activeRegion(of: header.application) == standby else { return nil }
             return "\(header.id) rehearses \(standby), which is active"
         }
-        guard case .ended(let id, let outcome, _) = event, let header = headers[id] else { return nil }
+        guard case .ended(let id, let outcome, _, _) = event, let header = headers[id] else { return nil }
         return judge(header, endedAs: outcome, at: now)
     }
 

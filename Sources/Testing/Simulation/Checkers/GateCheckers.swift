@@ -102,7 +102,7 @@ struct InTurn: Checker {
             active[proposal.application] = proposal.target
         case .execution(.started(let header)):
             if header.isMove { executions[header.id] = header.application }
-        case .execution(.ended(let id, _, _)): executions[id] = nil
+        case .execution(.ended(let id, _, _, _)): executions[id] = nil
         default: break
         }
         return nil
@@ -201,7 +201,7 @@ struct DrillsGiveWay: Checker {
         case .controllers(.restored): (open, moving) = ([:], [])
         case .execution(.started(let header)):
             if header.kind == .drill { open[header.application] = header.id }
-        case .execution(.ended(let id, _, _)): open = open.filter { $0.value != id }
+        case .execution(.ended(let id, _, _, _)): open = open.filter { $0.value != id }
         case .failover(let event): return note(event)
         default: break
         }

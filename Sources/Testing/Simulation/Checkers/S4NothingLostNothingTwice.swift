@@ -117,7 +117,7 @@ struct OneExecution: Checker {
             defer { open[header.application] = header.id }
             return open[header.application].map { "\(header.id) began while \($0) was open" }
         case .aborted(let id, _, _): aborted[id] = world.scheduler.now
-        case .ended(let id, _, _):
+        case .ended(let id, _, _, _):
             open = open.filter { $0.value != id }
             defer { hooks = hooks.filter { $0.key.execution != id } }
             return judgeEnd(of: id, world)

@@ -216,7 +216,7 @@ extension World {
             guard case .execution(let event) = record.event else { continue }
             switch event {
             case .started(let header) where header.application == application: open.append(header)
-            case .ended(let id, _, _): open.removeAll { $0.id == id }
+            case .ended(let id, _, _, _): open.removeAll { $0.id == id }
             case .started, .stepStarted, .stepEnded, .stepPassedOver, .stepSkipped, .stepRetried, .aborted: break
             }
         }

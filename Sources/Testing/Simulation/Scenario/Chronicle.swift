@@ -34,7 +34,7 @@ struct Chronicle {
         case .failover(.proposalOpened(let proposal)): moving.insert(proposal.application.rawValue)
         case .failover(.proposalClosed(let application, _, _)): moving.remove(application.rawValue)
         case .failover(.epochCommitted(let proposal, _, _)): moving.insert(proposal.application.rawValue)
-        case .execution(.ended(let execution, _, _)):
+        case .execution(.ended(let execution, _, _, _)):
             moving = moving.filter { !execution.rawValue.hasPrefix($0 + "-") }
         default: break
         }

@@ -300,6 +300,16 @@ nonisolated struct WireDatabaseDescription: Sendable {
   /// Clears the value of `startCommand`. Subsequent reads from it will return its default value.
   mutating func clearStartCommand() {self._startCommand = nil}
 
+  /// What its clients do. Left out unless it is a primary that the agent has sampled.
+  var clients: WireClientActivity {
+    get {_clients ?? WireClientActivity()}
+    set {_clients = newValue}
+  }
+  /// Returns true if `clients` has been explicitly set.
+  var hasClients: Bool {self._clients != nil}
+  /// Clears the value of `clients`. Subsequent reads from it will return its default value.
+  mutating func clearClients() {self._clients = nil}
+
   var unknownFields = SwiftProtobuf.UnknownStorage()
 
   init() {}
@@ -308,6 +318,33 @@ nonisolated struct WireDatabaseDescription: Sendable {
   fileprivate var _takesWrites: Bool? = nil
   fileprivate var _reason: String? = nil
   fileprivate var _startCommand: String? = nil
+  fileprivate var _clients: WireClientActivity? = nil
+}
+
+/// What the clients of a primary do. A move compares that of its target with that of its source.
+nonisolated struct WireClientActivity: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  /// Whether any has committed to a table since the server began to take writes.
+  var committed: Bool = false
+
+  /// Whether they commit so regularly that a pause would be unusual.
+  var steady: Bool = false
+
+  /// The roles that were recently seen writing. At most 64 are read.
+  var writers: [String] = []
+
+  /// The roles whose logins are being refused, and that have no session. At most 64 are read.
+  var refused: [String] = []
+
+  /// The roles that had a login refused in the last ten minutes. At most 64 are read.
+  var suspect: [String] = []
+
+  var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  init() {}
 }
 
 /// Something that runs out on the agent's host.
@@ -1334,7 +1371,7 @@ nonisolated extension WireFenceBreach: SwiftProtobuf.Message, SwiftProtobuf._Mes
 
 nonisolated extension WireDatabaseDescription: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   static let protoMessageName: String = _protobuf_package + ".DatabaseDescription"
-  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}name\0\u{1}application\0\u{3}takes_writes\0\u{1}reason\0\u{3}start_command\0")
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}name\0\u{1}application\0\u{3}takes_writes\0\u{1}reason\0\u{3}start_command\0\u{1}clients\0")
 
   mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -1347,6 +1384,7 @@ nonisolated extension WireDatabaseDescription: SwiftProtobuf.Message, SwiftProto
       case 3: try { try decoder.decodeSingularBoolField(value: &self._takesWrites) }()
       case 4: try { try decoder.decodeSingularStringField(value: &self._reason) }()
       case 5: try { try decoder.decodeSingularStringField(value: &self._startCommand) }()
+      case 6: try { try decoder.decodeSingularMessageField(value: &self._clients) }()
       default: break
       }
     }
@@ -1372,6 +1410,9 @@ nonisolated extension WireDatabaseDescription: SwiftProtobuf.Message, SwiftProto
     try { if let v = self._startCommand {
       try visitor.visitSingularStringField(value: v, fieldNumber: 5)
     } }()
+    try { if let v = self._clients {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 6)
+    } }()
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -1381,6 +1422,57 @@ nonisolated extension WireDatabaseDescription: SwiftProtobuf.Message, SwiftProto
     if lhs._takesWrites != rhs._takesWrites {return false}
     if lhs._reason != rhs._reason {return false}
     if lhs._startCommand != rhs._startCommand {return false}
+    if lhs._clients != rhs._clients {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension WireClientActivity: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  static let protoMessageName: String = _protobuf_package + ".ClientActivity"
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}committed\0\u{1}steady\0\u{1}writers\0\u{1}refused\0\u{1}suspect\0")
+
+  mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularBoolField(value: &self.committed) }()
+      case 2: try { try decoder.decodeSingularBoolField(value: &self.steady) }()
+      case 3: try { try decoder.decodeRepeatedStringField(value: &self.writers) }()
+      case 4: try { try decoder.decodeRepeatedStringField(value: &self.refused) }()
+      case 5: try { try decoder.decodeRepeatedStringField(value: &self.suspect) }()
+      default: break
+      }
+    }
+  }
+
+  func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if self.committed != false {
+      try visitor.visitSingularBoolField(value: self.committed, fieldNumber: 1)
+    }
+    if self.steady != false {
+      try visitor.visitSingularBoolField(value: self.steady, fieldNumber: 2)
+    }
+    if !self.writers.isEmpty {
+      try visitor.visitRepeatedStringField(value: self.writers, fieldNumber: 3)
+    }
+    if !self.refused.isEmpty {
+      try visitor.visitRepeatedStringField(value: self.refused, fieldNumber: 4)
+    }
+    if !self.suspect.isEmpty {
+      try visitor.visitRepeatedStringField(value: self.suspect, fieldNumber: 5)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  static func ==(lhs: WireClientActivity, rhs: WireClientActivity) -> Bool {
+    if lhs.committed != rhs.committed {return false}
+    if lhs.steady != rhs.steady {return false}
+    if lhs.writers != rhs.writers {return false}
+    if lhs.refused != rhs.refused {return false}
+    if lhs.suspect != rhs.suspect {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

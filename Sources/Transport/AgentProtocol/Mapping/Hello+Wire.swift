@@ -63,15 +63,40 @@ extension WireDatabaseDescription: WireReadable {
         if let text = database.reason { reason = text.oneLine() }
         // A command that was shortened would do something else.
         if let command = database.startCommand, command.oneLine() == command { startCommand = command }
+        if let activity = database.clients { clients = WireClientActivity(activity) }
     }
 
     func read() throws(FieldFault) -> DatabaseDescription {
-        DatabaseDescription(
+        var database = DatabaseDescription(
             name: try Field.name(name, "name"),
             application: hasApplication ? try Field.name(application, "application") : nil,
             takesWrites: hasTakesWrites ? takesWrites : nil,
             reason: hasReason ? try Field.text(reason, "reason") : nil,
             startCommand: hasStartCommand ? try Field.text(startCommand, "startCommand") : nil
+        )
+        if hasClients { database.clients = try clients.read() }
+        return database
+    }
+}
+
+extension WireClientActivity: WireReadable {
+    init(_ activity: ClientActivity) {
+        self.init()
+        (committed, steady) = (activity.hasCommitted, activity.isSteady)
+        (writers, refused) = (activity.writers.map { $0.oneLine() }, activity.refused.map { $0.oneLine() })
+        suspect = activity.suspect.map { $0.oneLine() }
+    }
+
+    func read() throws(FieldFault) -> ClientActivity {
+        func roles(_ names: [String], _ field: String) throws(FieldFault) -> [String] {
+            try names.prefix(ClientActivity.maxRoles).map { name throws(FieldFault) in try Field.text(name, field) }
+        }
+        return ClientActivity(
+            hasCommitted: committed,
+            isSteady: steady,
+            writers: try roles(writers, "writers"),
+            refused: try roles(refused, "refused"),
+            suspect: try roles(suspect, "suspect")
         )
     }
 }

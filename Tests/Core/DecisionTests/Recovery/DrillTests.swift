@@ -358,7 +358,7 @@ extension Cluster {
     /// How executions have ended, in their order.
     fileprivate var outcomes: [ExecutionOutcome] {
         journal.compactMap { record in
-            if case .execution(.ended(_, let outcome, _)) = record.event { outcome } else { nil }
+            if case .execution(.ended(_, let outcome, _, _)) = record.event { outcome } else { nil }
         }
     }
 }

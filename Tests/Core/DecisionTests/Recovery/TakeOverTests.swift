@@ -31,7 +31,7 @@ import Testing
         #expect(cluster.epoch == 3)
         #expect(Self.ending(cluster, "app-1") == .aborted)
         let end = cluster.journal.first { record in
-            if case .execution(.ended("app-1", _, _)) = record.event { true } else { false }
+            if case .execution(.ended("app-1", _, _, _)) = record.event { true } else { false }
         }
         #expect(end?.event.summary.contains("in doubt: deploy") == true)
         #expect(cluster.pages.contains { $0.title == "app-1 ended: aborted" })

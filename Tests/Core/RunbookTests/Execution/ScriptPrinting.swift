@@ -17,7 +17,7 @@ extension JournalEvent {
             "\(step) skipped by \(person?.rawValue ?? "itself"): \(reason)"
         case .execution(.stepRetried(_, let step, let person, let reason)): "\(step) retried by \(person): \(reason)"
         case .execution(.aborted(_, let person, let reason)): "aborted by \(person?.rawValue ?? "itself"): \(reason)"
-        case .execution(.ended(_, let outcome, let reason)): "ended as \(outcome.rawValue): \(reason)"
+        case .execution(.ended(_, let outcome, let reason, _)): "ended as \(outcome.rawValue): \(reason)"
         case .question(.asked(let question)): "question \(question.id) asked: \(question.text)"
         case .question(.answered(let question, let isApproved, let person, let reason, _)):
             "question \(question) \(isApproved ? "approved" : "rejected") by \(person): \(reason)"
