@@ -113,27 +113,7 @@ package struct ServerConfiguration {
     /// own host, as distributions ship them, admit no client from the network.
     package func mayAdmit(_ login: ClientLogin) throws(PostgresFailure) -> Bool {
         let query: String = """
-            SET LOCAL standard_conforming_strings = on;
-            WITH login AS (
-                SELECT oid, rolname, rolsuper, \(TableFenceScript.quoted(login.database))::text AS db,
-                    '\(login.route.rawValue)'::text AS route, '\(login.isIPv6 ? "::" : "0.0.0.0")'::text AS any_mask,
-                    \(login.address.map(TableFenceScript.quoted) ?? "NULL")::inet AS origin,
-                    '\(login.usesTLS.map { $0 ? "hostssl" : "hostnossl" } ?? "host")'::text AS own_type
-                FROM pg_roles WHERE rolname = \(TableFenceScript.quoted(login.role))
-            ), rules AS (
-                SELECT h.* FROM login r, pg_hba_file_rules() WITH ORDINALITY h WHERE h.error IS NULL
-                AND (h.type NOT IN ('hostssl', 'hostnossl') OR own_type IN ('host', h.type))
-                AND CASE WHEN origin IS NULL OR h.netmask IS NULL THEN origin IS NULL OR h.type <> 'local'
-                    WHEN family(origin) <> family(h.address::inet) THEN false
-                    ELSE origin & h.netmask::inet = h.address::inet & h.netmask::inet END
-                AND EXISTS (SELECT FROM unnest(h.database) n WHERE CASE WHEN n LIKE '/%' THEN db ~ substr(n, 2)
-                    WHEN n IN ('samerole', 'samegroup') THEN h.auth_method <> 'reject'
-                    ELSE n IN ('all', db) OR n = 'sameuser' AND db = r.rolname END)
-                AND EXISTS (SELECT FROM unnest(h.user_name) n WHERE CASE WHEN n LIKE '/%' THEN r.rolname ~ substr(n, 2)
-                    WHEN n LIKE '+%' AND r.rolsuper THEN h.auth_method <> 'reject'
-                    WHEN n LIKE '+%' THEN pg_has_role(r.oid, to_regrole(quote_ident(substr(n, 2))), 'MEMBER')
-                    ELSE n IN ('all', r.rolname::text) END)
-            )
+            \(Self.rules(for: login))
             SELECT EXISTS (SELECT FROM rules h WHERE h.auth_method <> 'reject'
                 AND (route = 'socket' OR h.auth_method <> 'peer')
                 AND (route <> 'network' OR h.address !~ '^(127[.].*|::1|localhost)$' OR h.database <> '{all}' OR h.user_name <> '{all}')
@@ -147,5 +127,45 @@ package struct ServerConfiguration {
             ) AS admitted FROM login
             """
         return try connection.simpleQuery(query).first?.flag("admitted") ?? true
+    }
+
+    /// The authentication method of the first rule that matches a login on the socket, or from a known address; `nil` if
+    /// that is uncertain, as with a rule for a host name.
+    package func method(for login: ClientLogin) throws(PostgresFailure) -> String? {
+        guard login.route == .socket || login.address != nil else { return nil }
+        let query: String = """
+            \(Self.rules(for: login))
+            SELECT CASE WHEN h.type = 'local' OR h.netmask IS NOT NULL OR h.address = 'all' THEN h.auth_method END AS method
+            FROM rules h, login WHERE (h.type = 'local') = (route = 'socket') AND h.type <> 'hostgssenc'
+            ORDER BY h.ordinality LIMIT 1
+            """
+        return try connection.simpleQuery(query).first?.text("method")
+    }
+
+    /// The start of a query, which defines the `login` and the `rules` that may match it.
+    private static func rules(for login: ClientLogin) -> String {
+        """
+        SET LOCAL standard_conforming_strings = on;
+        WITH login AS (
+            SELECT oid, rolname, rolsuper, \(TableFenceScript.quoted(login.database))::text AS db,
+                '\(login.route.rawValue)'::text AS route, '\(login.isIPv6 ? "::" : "0.0.0.0")'::text AS any_mask,
+                \(login.address.map(TableFenceScript.quoted) ?? "NULL")::inet AS origin,
+                '\(login.usesTLS.map { $0 ? "hostssl" : "hostnossl" } ?? "host")'::text AS own_type
+            FROM pg_roles WHERE rolname = \(TableFenceScript.quoted(login.role))
+        ), rules AS (
+            SELECT h.* FROM login r, pg_hba_file_rules() WITH ORDINALITY h WHERE h.error IS NULL
+            AND (h.type NOT IN ('hostssl', 'hostnossl') OR own_type IN ('host', h.type))
+            AND CASE WHEN origin IS NULL OR h.netmask IS NULL THEN origin IS NULL OR h.type <> 'local'
+                WHEN family(origin) <> family(h.address::inet) THEN false
+                ELSE origin & h.netmask::inet = h.address::inet & h.netmask::inet END
+            AND EXISTS (SELECT FROM unnest(h.database) n WHERE CASE WHEN n LIKE '/%' THEN db ~ substr(n, 2)
+                WHEN n IN ('samerole', 'samegroup') THEN h.auth_method <> 'reject'
+                ELSE n IN ('all', db) OR n = 'sameuser' AND db = r.rolname END)
+            AND EXISTS (SELECT FROM unnest(h.user_name) n WHERE CASE WHEN n LIKE '/%' THEN r.rolname ~ substr(n, 2)
+                WHEN n LIKE '+%' AND r.rolsuper THEN h.auth_method <> 'reject'
+                WHEN n LIKE '+%' THEN pg_has_role(r.oid, to_regrole(quote_ident(substr(n, 2))), 'MEMBER')
+                ELSE n IN ('all', r.rolname::text) END)
+        )
+        """
     }
 }

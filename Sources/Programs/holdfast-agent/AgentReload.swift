@@ -292,10 +292,17 @@ actor AgentReload {
 
     /// Reports which databases accept writes. A move has succeeded only when those of its target do.
     func monitorDatabases() async throws {
+        var quickRounds: Int = 0
         while true {
-            databases = Array(await capabilities.describeDatabases().prefix(Self.maxDefects))
+            let described: [DatabaseDescription] = Array(await capabilities.describeDatabases().prefix(Self.maxDefects))
+            // After a promotion, the move waits for the first commit of a client.
+            if zip(databases, described).contains(where: { $0.takesWrites == false && $1.takesWrites == true }) {
+                quickRounds = 20
+            }
+            databases = described
             introduce()
-            try await Task.sleep(for: .seconds(2))
+            quickRounds = max(quickRounds - 1, 0)
+            try await Task.sleep(for: quickRounds > 0 ? .milliseconds(250) : .seconds(2))
         }
     }
 

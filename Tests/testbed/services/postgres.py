@@ -28,7 +28,7 @@ GRANT EXECUTE ON FUNCTION pg_promote(boolean, integer), pg_hba_file_rules(), pg_
 CREATE ROLE rejoin LOGIN REPLICATION PASSWORD {password} IN ROLE pg_checkpoint, pg_read_all_stats, pg_read_all_settings;
 GRANT EXECUTE ON FUNCTION {for_rewinding} TO rejoin;
 GRANT ALTER SYSTEM ON PARAMETER synchronous_standby_names TO rejoin;
-GRANT EXECUTE ON FUNCTION pg_reload_conf() TO rejoin;
+GRANT EXECUTE ON FUNCTION pg_reload_conf(), pg_hba_file_rules(), pg_show_all_file_settings() TO rejoin;
 """
 #: The database of database_shop.py, and its rule for pg_hba.conf.
 SHOP = """

@@ -114,7 +114,11 @@ struct Recovery: Layer {
             for execution in cluster.openExecutions where execution.isLive || !settings.isStandalone {
                 advance(execution.id, .woke)
             }
-        case .writesWork(let application, let region): settleMovesWithoutWrites(of: application, to: region)
+        case .writesWork(let application, let region):
+            settleMovesWithoutWrites(of: application, to: region)
+            if let open = cluster.openRecovery(of: application), open.isLive, open.state.hasDoneEveryStep {
+                advance(open.id, .woke)
+            }
         // A fencing hook belongs to no execution.
         case .hookPrinted(let output) where cluster.executions[output.key.execution] == nil: break
         case .hookAnswered(let status, let agent) where cluster.executions[status.key.execution] == nil:

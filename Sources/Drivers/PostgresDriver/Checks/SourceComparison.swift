@@ -12,6 +12,8 @@ final class SourceComparison: Sendable {
         var writes: Bool?
         var judgedAt: Instant
         var seenAt: Instant
+        /// How the source authenticates it, and its login here; `nil` unless its address moves with the primary.
+        var admission: (method: String, login: ClientLogin)?
     }
 
     private let database: ConfiguredDatabase
@@ -54,13 +56,21 @@ final class SourceComparison: Sendable {
         let writers: [ClientLogin: Client] = clients.withLock { $0.filter { $0.value.writes != false } }
         var found: [RecoveryFinding] = []
         for login in writers.keys.sorted(by: { ($0.role, $0.database) < ($1.role, $1.database) }) {
-            if try configuration.mayAdmit(login) { continue }
+            let code: RecoveryFinding.Code = writers[login]?.writes == true ? .clientRefused : .notChecked
+            if try configuration.mayAdmit(login) {
+                guard let (method, exact) = writers[login]?.admission, let own = try configuration.method(for: exact),
+                    !Self.accepts(own, clientsOf: method)
+                else { continue }
+                let evidence: String = "would authenticate role \(login.role) by \(own), but its primary uses \(method)"
+                found.append(RecoveryFinding(code, login.role, evidence, remedy: "use the same method in pg_hba.conf"))
+                continue
+            }
             let origin: String =
                 (login.address.map { " from \($0)" } ?? "")
                 + (login.usesTLS.map { $0 ? ", with TLS," : ", without TLS," } ?? "")
             found.append(
                 RecoveryFinding(
-                    writers[login]?.writes == true ? .clientRefused : .notChecked,
+                    code,
                     login.role,
                     "would refuse a client that the primary has had in the last \(Self.clientRetention.text)",
                     remedy:
@@ -70,6 +80,11 @@ final class SourceComparison: Sendable {
             )
         }
         return found.unique
+    }
+
+    private static func accepts(_ method: String, clientsOf other: String) -> Bool {
+        let byPassword: Set<String> = ["password", "md5", "scram-sha-256"]
+        return method == other || method == "trust" || byPassword.isSuperset(of: [method, other])
     }
 
     /// The primary among the servers that it may follow. Roles are replicated, so without such a list the agent's own
@@ -106,15 +121,15 @@ final class SourceComparison: Sendable {
         defer { clients.withLock { [known] in $0 = known } }
         let probe = ActivityProbe { source }
         guard let sessions = try probe.sample(within: Self.timeLimit).sessions else { return false }
-        let logins: [ClientLogin] = sessions.filter { !$0.isAdministration }.map { session in
+        // By login here: the address at the source, if the client is on that host and so moves with the primary.
+        var logins: [ClientLogin: String?] = [:]
+        for session in sessions where !session.isAdministration {
             var login: ClientLogin = session.login
-            // A client on the primary's own host moves with it.
-            if login.route == .network, session.endpoint?.address.description == server.serverAddress {
-                login.address = server.clientAddress
-            }
-            return login
+            let address: String? = session.endpoint?.address.description
+            if login.route == .network, address == server.serverAddress { login.address = server.clientAddress }
+            logins.updateValue(login.route == .loopback || login.address != nil ? address : nil, forKey: login)
         }
-        for login in Set(logins) {
+        for login in logins.keys {
             known[login]?.seenAt = now
             guard known[login].map({ now - $0.judgedAt > Self.clientRetention }) ?? (known.count < Self.maxClients)
             else { continue }
@@ -122,6 +137,13 @@ final class SourceComparison: Sendable {
             let writes: Bool? = try? probe.mayWrite(login.role, in: login.database, within: Self.timeLimit)
             known[login] = Client(writes: writes, judgedAt: now, seenAt: now)
             if SystemTime().instant - now > Self.timeLimit { break }
+        }
+        let rules: ServerConfiguration? = try? ServerConfiguration(of: source, within: Self.timeLimit)
+        guard let rules, (try? rules.mayReadFiles()) == true else { return true }
+        for (login, address) in logins where known[login]?.writes != false {
+            var (there, here): (ClientLogin, ClientLogin) = (login, login)
+            (there.address, here.address) = (address, login.address ?? address)
+            known[login]?.admission = (try? rules.method(for: there)).map { ($0, here) }
         }
         return true
     }

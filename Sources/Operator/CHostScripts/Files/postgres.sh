@@ -131,7 +131,7 @@ GRANT EXECUTE ON FUNCTION pg_promote(boolean, integer), pg_hba_file_rules(), pg_
 GRANT EXECUTE ON FUNCTION pg_ls_dir(text, boolean, boolean), pg_stat_file(text, boolean), pg_read_binary_file(text),
     pg_read_binary_file(text, bigint, bigint, boolean) TO rejoin;
 GRANT ALTER SYSTEM ON PARAMETER synchronous_standby_names TO rejoin;
-GRANT EXECUTE ON FUNCTION pg_reload_conf() TO rejoin;
+GRANT EXECUTE ON FUNCTION pg_reload_conf(), pg_hba_file_rules(), pg_show_all_file_settings() TO rejoin;
 EOF
 }
 

@@ -54,7 +54,19 @@ import Testing
         cluster.restartController()
         cluster.run(for: .seconds(15))
         #expect(execution(1)?.ending == .succeeded && execution(1)?.judgement?.verdict.status == .notChecked)
-        #expect(active == "b")
+        #expect(active == "b" && execution(1)?.judgement?.rto.measured == nil)
+    }
+
+    @Test func clientsThatStayAwayPageUntilTheyCommit() throws {
+        let title = "app has not written since it moved to b"
+        try move(to: ClientActivity())
+        cluster.run(for: .seconds(40))
+        report(ClientActivity(writers: ["dba"]), by: "b1")
+        cluster.run(for: .seconds(10))
+        #expect(cluster.pages.last?.title == title && cluster.briefing?.service != .served)
+        report(ClientActivity(hasCommitted: true), by: "b1")
+        cluster.run(for: .seconds(10))
+        #expect(cluster.pages.last?.title == "resolved: \(title)")
     }
 
     @Test func idleApplicationIsNotWaitedFor() throws {

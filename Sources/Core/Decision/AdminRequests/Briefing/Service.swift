@@ -90,6 +90,11 @@ extension Recovery {
             }
         }
         let names = missing.filter { $0.step.action.controllerStep == .dnsFailover }
+        if move.clientsCommitted == false,
+            cluster.openIncident(about: .execution(move.header.id, state.plan.application)) != nil
+        {
+            return Availability(inDoubt: "its clients have not committed since \(move.header.id)")
+        }
         if let end = move.endedAt {
             // After the move has ended, the records are repaired, or operators are paged about why not.
             let hasDNSIncident = state.plan.dns.contains {
