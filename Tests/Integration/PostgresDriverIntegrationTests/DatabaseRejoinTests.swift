@@ -64,6 +64,19 @@ import Testing
         try await host.requireEqual(old, new)
     }
 
+    @Test func serverThatNeedsNoRewindGetsHigherLimitsAndLosesItsStandbysSlot() async throws {
+        let old = try PostgresServer(settings: ServerHost.hints)
+        try old.execute(ServerHost.role, ServerHost.grant, "CREATE TABLE orders (number int)")
+        for slot in ["west", "other"] { try old.execute("SELECT pg_create_physical_replication_slot('\(slot)', true)") }
+        let new = try PostgresServer(following: old, settings: ["max_connections": "150", "primary_slot_name": "west"])
+        #expect(try await eventually { (try? new.execute("SELECT count(*) FROM orders")) == "0" })
+        try host.control(old, "stop").expectSuccess()
+        try new.execute("SELECT pg_promote()")
+        try await rejoin(old, to: new, keeping: nil).mustRun()
+        try await host.requireEqual(old, new)
+        #expect(try old.execute("SELECT string_agg(slot_name, ' ') FROM pg_replication_slots") == "other")
+    }
+
     /// The source's agent would take any other session from a standby for a client that bypasses its fence.
     @Test(arguments: ["", "east"]) func rewindConnectsAsTheAgentAndTheStandbyKeepsItsName(name: String) async throws {
         let (old, new) = try await host.diverged(settings: ServerHost.hints.merging(["log_connections": "on"]) { $1 })

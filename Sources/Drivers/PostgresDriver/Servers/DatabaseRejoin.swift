@@ -160,23 +160,29 @@ package struct DatabaseRejoin {
         if try files.isFenced { try await files.stop() }
         guard try await files.hasFirstWAL(with: primary) else { return false }
         try await files.restoreSettingsOfHost()
-        try await removeSlots(takenOverBy: primary)
+        try await removeSlots(leftBy: primary)
         try await files.follow(primary.place)
         if try await files.dropRecoveryTargets() { try await files.stop() }
-        if let settings = try? await files.control().minSettings { try await files.raiseSettings(to: settings) }
+        // It replays its own WAL first, and then the source's.
+        let own: [String: Int] = (try? await files.control().minSettings) ?? [:]
+        let least: [String: Int] = own.merging((try? primary.minSettings()) ?? [:]) { max($0, $1) }
+        if try await !files.raiseSettings(to: least).isEmpty { try await files.stop() }
         try await files.start()
         return try await operation.waitUntilFollowing(primary)
     }
 
-    /// A failover slot that stays behind retains WAL, and keeps the server from synchronising the one of that name.
-    private func removeSlots(takenOverBy primary: ReplicationSource) async throws(PortError) {
-        guard primary.version >= 17, try await !files.isRunning(),
-            let state = try? ReplicationState(of: primary.place.text, within: ServerOperation.timeLimit)
-        else { return }
-        // PostgreSQL allows no other characters, so any other name is not from PostgreSQL.
-        for slot in state.slots
-        where slot.isCopied && !slot.name.isEmpty && slot.name.allSatisfy({ $0.isLetter || $0.isNumber || $0 == "_" }) {
-            try await files.programs.run(["rm", "-rf", "\(files.data)/pg_replslot/\(slot.name)"])
+    /// Removes the slot that the primary used as a standby, and the failover slots that it has taken over. They would
+    /// retain WAL, and keep this server from synchronising slots of the same names.
+    private func removeSlots(leftBy primary: ReplicationSource) async throws(PortError) {
+        guard try await !files.isRunning() else { return }
+        let (place, limit): (String, Duration) = (primary.place.text, ServerOperation.timeLimit)
+        let own: String? = try? ServerState.answer(to: "current_setting('primary_slot_name')", by: place, within: limit)
+        let copied: [String] =
+            (try? ReplicationState(of: place, within: limit))?.slots.filter(\.isCopied).map(\.name) ?? []
+        // PostgreSQL allows no other characters in a slot's name.
+        for name in copied + [own ?? ""]
+        where !name.isEmpty && name.allSatisfy({ $0.isLetter || $0.isNumber || $0 == "_" }) {
+            try await files.programs.run(["rm", "-rf", "\(files.data)/pg_replslot/\(name)"])
         }
     }
 
