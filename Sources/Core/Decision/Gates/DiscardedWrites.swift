@@ -20,7 +20,7 @@ extension Plan {
 
 // One data-loss gate for switches, undos and promotions within the active region (safety contract, 3.7).
 extension GateEvaluator {
-    func lossDenials(_ discarded: [DiscardedWrites], _ occasion: RestoreOccasion) -> [Denial] {
+    func lossDenials(_ discarded: [DiscardedWrites], _ occasion: RestoreOccasion, until end: Timestamp) -> [Denial] {
         guard let limit = occasion.limit else { return [] }
         var denials: [Denial] = []
         for case .unknown(let cause) in discarded where denials.isEmpty && !occasion.overrides.contains(.unknownLoss) {
@@ -29,7 +29,7 @@ extension GateEvaluator {
             denials.append(Denial(.dataLoss, reason, code: .lossUnknown, override: .unknownLoss))
         }
         if let oldest = discarded.compactMap(\.start).min(),
-            let denial = limit.denial(ofLosing: oldest, until: now.wall)
+            let denial = limit.denial(ofLosing: oldest, until: end)
         {
             denials.append(denial)
         }

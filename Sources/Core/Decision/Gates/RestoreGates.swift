@@ -37,18 +37,35 @@ extension GateEvaluator {
         let declared: [BackupName] = scenario.restores ?? []
         var restores: [PlannedRestoreView] = announced.filter { $0.denial?.code != .noRecoveryPoint }.map(\.view)
         restores += declared.filter { !announced.map(\.view.name).contains($0) }.map { restoreByHooks(of: $0, state) }
+        let preparation: Duration? = order == nil ? nil : preparationTime(of: scenario, state)
+        let end: Timestamp = now.wall + (preparation ?? .zero)
         for index in restores.indices
         where restores[index].replacesProduction || declared.contains(restores[index].name) {
             restores[index].replacesProduction = true
-            restores[index].loss = restores[index].reaches.map { max(now.wall - $0, .zero) }
+            restores[index].loss = restores[index].reaches.map { max(end - $0, .zero) }
+            restores[index].preparation = preparation
         }
         let discarded: [DiscardedWrites] = restores.filter(\.replacesProduction).map {
             $0.reaches.map(DiscardedWrites.since) ?? .unknown("no check has reported this recovery point of \($0.name)")
         }
         var denials: [Denial] = announced.compactMap(\.denial)
-        denials += lossDenials(discarded + writes(discardedBy: occasion, state), occasion)
+        denials += lossDenials(discarded + writes(discardedBy: occasion, state), occasion, until: end)
         denials += skewDenials(BackupSkew(of: announced, in: scenario), overrides: occasion.overrides)
         return RestoreAssessment(restores: restores, denials: denials)
+    }
+
+    /// For how long production goes on taking writes while the copy is prepared, by the last drill of the same backups;
+    /// `nil` if it takes none, or no drill has shown that.
+    private func preparationTime(of scenario: Scenario, _ state: ApplicationState) -> Duration? {
+        guard monitoring.refusalOfDatabases(to: state.plan.application, in: state.assignment.region) == nil else {
+            return nil
+        }
+        let switched: [BackupName?] = scenario.runbook.switchedBackups
+        return state.plan.drills.filter { drill in
+            state.plan.scenario(drill.scenario)?.runbook.contains {
+                $0.action.backupAction == .test && switched.contains($0.action.backup)
+            } == true
+        }.compactMap { state.drills[$0.id]?.lastJudged?.end?.rto }.max()
     }
 
     /// Hooks choose their backup themselves, so this is the best case.

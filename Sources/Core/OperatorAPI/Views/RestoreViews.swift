@@ -47,8 +47,10 @@ package struct PlannedRestoreView: Hashable, Codable, Sendable {
     package var backup: String?
     /// The restored data has every write before this time; `nil` if that is unknown.
     package var reaches: Timestamp?
-    /// From then until now; `nil` if that is unknown, or if production does not change.
+    /// From then until now, plus the preparation; `nil` if that is unknown, or if production does not change.
     package var loss: Duration?
+    /// For how long production will go on taking writes, by the last drill; `nil` if it takes none, or that is unknown.
+    package var preparation: Duration?
     /// Whether the restored copy replaces the production data.
     package var replacesProduction: Bool
     /// The backups that are nearer to the target but are not restored, oldest first; `nil` if there are none.
@@ -70,6 +72,9 @@ package struct PlannedRestoreView: Hashable, Codable, Sendable {
         let point = reaches.map { "to \($0)" } ?? "to an unknown recovery point"
         let what = "\(name) \(point)\(backup.map { ", from \($0)" } ?? "")"
         guard replacesProduction else { return "\(what), beside the original" }
-        return "\(what); production loses every later write\(loss.map { " (\($0.roundedText) so far)" } ?? "")"
+        let extent: String? = loss.map {
+            preparation == nil ? " (\($0.roundedText) so far)" : " (about \($0.roundedText) by the switch)"
+        }
+        return "\(what); production loses every later write\(extent ?? "")"
     }
 }

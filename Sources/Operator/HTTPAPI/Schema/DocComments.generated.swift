@@ -783,7 +783,8 @@ extension DocComments {
         PlannedRestoreView.name The name of the set in agent.yaml.
         PlannedRestoreView.backup The backup that it starts from; absent if only the agent knows.
         PlannedRestoreView.reaches The restored data has every write before this time; absent if that is unknown.
-        PlannedRestoreView.loss From then until now; absent if that is unknown, or if production does not change.
+        PlannedRestoreView.loss From then until now, plus the preparation; absent if that is unknown, or if production does not change.
+        PlannedRestoreView.preparation For how long production will go on taking writes, by the last drill; absent if it takes none, or that is unknown.
         PlannedRestoreView.replacesProduction Whether the restored copy replaces the production data.
         PlannedRestoreView.skipped The backups that are nearer to the target but are not restored, oldest first; absent if there are none.
         PlannedRestoreView.doubt Why the backup that it starts from is suspect; absent if it is not.

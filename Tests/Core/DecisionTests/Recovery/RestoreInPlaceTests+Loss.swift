@@ -13,6 +13,32 @@ extension RestoreInPlaceTests {
         return cluster(plan)
     }
 
+    @Test func lossIncludesTheWritesWhileTheCopyIsPrepared() throws {
+        let cluster = Self.strict { plan in
+            let runbook = [
+                Step(id: "slow", action: Action(uses: "wait", with: ["for": "20s"]), timeout: .seconds(60)),
+                Self.step("test", "backup.test", ["backup": "main"], after: "slow"),
+            ]
+            plan.scenarios.append(
+                Scenario(id: "test", when: Trigger(verdicts: []), mode: .approval, movesRegion: false, runbook: runbook)
+            )
+            plan.drills = [Drill(id: "weekly", scenario: "test", every: .seconds(86_400))]
+            plan.objectives.rpo = .seconds(60)
+        }
+        func loss() throws -> Duration {
+            guard case .run(let view)? = try Self.run(cluster, { $0.dryRun = true }).body else { return .zero }
+            let loss = try #require(view.restores?.first?.loss)
+            #expect(view.denials.contains { $0.gate == .dataLoss } == (loss > .seconds(60)))
+            return loss
+        }
+        cluster.agents["a1"]?.hookEnding = .succeeded(outputs: ["reaches": cluster.wall.description])
+        _ = cluster.ask(.drill("weekly", application: "app", reason: "x"))
+        cluster.run(for: .seconds(45))
+        #expect(try loss() > .seconds(60))
+        cluster.introduce("a1") { $0.databases = [.init(name: "main", application: "app", takesWrites: false)] }
+        #expect(try loss() < .seconds(60))
+    }
+
     @Test func undoingMoreThanTheObjectiveMustBeAccepted() throws {
         let cluster = Self.strict()
         try Self.run(cluster)
