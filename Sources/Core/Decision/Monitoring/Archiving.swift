@@ -2,13 +2,21 @@ import Domain
 
 // Point-in-time recovery ends with a move to a server that archives no WAL.
 extension Monitoring {
-    /// Databases whose standby in the target would not go on archiving.
+    /// Databases whose archive a move would interrupt. A standby does not archive what its source has failed to.
     func archivingStops(of state: ApplicationState, movingTo target: RegionID) -> [RecoveryFinding] {
         let active = state.assignment.region
         return state.plan.gauges(of: .replicationLag).compactMap { check in
-            guard archiving(by: check, in: active, state)?.isWanted == true,
-                let defect = archiving(by: check, in: target, state)?.defect
-            else { return nil }
+            guard let own = archiving(by: check, in: active, state), own.isWanted else { return nil }
+            guard let defect = archiving(by: check, in: target, state)?.defect else {
+                return own.defect.map {
+                    RecoveryFinding(
+                        .archivingStops,
+                        check.databaseSubject,
+                        "a move would leave a gap in the archive of \(check.databaseText), which lacks WAL from \(active): \($0)",
+                        remedy: "repair archiving first, or take a base backup after the move"
+                    )
+                }
+            }
             return RecoveryFinding(
                 .archivingStops,
                 check.databaseSubject,

@@ -20,6 +20,12 @@ import Testing
         #expect(answer.outcome == .done && answer.message.contains(warning), "\(answer.message)")
     }
 
+    @Test func switchoverThatWouldLeaveAGapInTheArchiveIsRefused() throws {
+        let move = MoveRequest(kind: .switchover, application: "app", target: nil, reason: "patch")
+        let answer = try #require(Self.cluster(source: .failing, target: .on).ask(.move(move)))
+        #expect(answer.outcome == .refused && answer.message.contains("a gap in the archive"))
+    }
+
     /// Older agents do not report it.
     @Test(
         arguments: [(.on, .on), (.off, .off), (.noCommand, .off), (.on, nil), (nil, .off)]
