@@ -92,6 +92,19 @@ package struct ServerConfiguration {
         return !ServerState.sourcesOfOneSession.contains(source)
     }
 
+    /// A digest of each setting in the files that PostgreSQL does not know itself. Applications keep secrets in them.
+    package func customSettings() throws(PostgresFailure) -> [String: String] {
+        let query: String = """
+            SELECT lower(name) AS name, encode(sha256(convert_to(setting, getdatabaseencoding())), 'hex') AS digest
+            FROM pg_show_all_file_settings() WHERE name LIKE '%.%' AND name NOT LIKE 'holdfast.%'
+                AND lower(name) NOT IN (SELECT lower(s.name) FROM pg_settings s) ORDER BY seqno
+            """
+        let pairs: [(String, String)] = try connection.simpleQuery(query).map {
+            ($0.text("name") ?? "", $0.text("digest") ?? "")
+        }
+        return Dictionary(pairs) { _, last in last }
+    }
+
     /// The first error that would keep the server from starting, with its file and line.
     package func firstError() throws(PostgresFailure) -> String? {
         // A valid value that needs a restart is listed as an error too. Reading the files marks it as pending in this session.

@@ -4,6 +4,10 @@ package struct StandbyGaps: Sendable {
     package private(set) var unloggedTables: [String] = []
     /// The extensions that need a library, and are not installed on its host.
     package private(set) var missingExtensions: [(name: String, database: String)] = []
+    /// The files that functions need, as their definitions name them.
+    package private(set) var libraries: [(path: String, database: String)] = []
+    /// Why a text search dictionary cannot be loaded on its host.
+    package private(set) var brokenDictionaries: [(reason: String, database: String)] = []
     /// The indexes that were built with another version of a collation than its host has.
     package private(set) var changedCollations: [(database: String, indexes: [String])] = []
     /// The databases that could not be searched.
@@ -29,6 +33,12 @@ package struct StandbyGaps: Sendable {
                 missingExtensions += found.compactMap { $0.text("missing") }.map { ($0, database) }
                 let indexes: [String] = found.compactMap { $0.text("index") }
                 if !indexes.isEmpty { changedCollations.append((database, indexes)) }
+                libraries += found.compactMap { $0.text("library") }.map { ($0, database) }
+                do throws(PostgresFailure) { _ = try connection.simpleQuery(Self.dictionaries) } catch {
+                    if error.kind == .refused(state: Self.fileError) {
+                        brokenDictionaries.append((error.message, database))
+                    }
+                }
             } catch {
                 skipped.append((database, error.message))
             }
@@ -56,6 +66,7 @@ package struct StandbyGaps: Sendable {
             SELECT extname AS missing FROM pg_extension e WHERE extname NOT IN (SELECT name FROM pg_available_extensions) AND EXISTS (
                 SELECT FROM pg_depend JOIN pg_proc p ON classid = 'pg_proc'::regclass AND objid = p.oid
                 WHERE refclassid = 'pg_extension'::regclass AND refobjid = e.oid AND probin IS NOT NULL) ORDER BY 1 LIMIT \(maxRows);
+            SELECT DISTINCT probin AS library FROM pg_proc WHERE oid >= 16384 AND probin IS NOT NULL LIMIT \(maxRows);
             WITH used AS MATERIALIZED (SELECT DISTINCT unnest(indcollation::oid[]) AS id FROM pg_index WHERE indexrelid >= 16384),
                 changed AS MATERIALIZED (SELECT id FROM used WHERE (SELECT CASE WHEN collprovider = 'd' THEN \(defaultChanged)
                     ELSE collversion <> pg_collation_actual_version(oid) END FROM pg_collation WHERE oid = id))
@@ -64,6 +75,12 @@ package struct StandbyGaps: Sendable {
             """
     }
 
+    /// Using a dictionary loads its files. A thesaurus cannot be used this way.
+    private static let dictionaries: String = """
+        SELECT count(ts_lexize(d.oid, 'a')) FROM pg_ts_dict d JOIN pg_ts_template t ON t.oid = dicttemplate
+        WHERE d.oid >= 16384 AND tmplname <> 'thesaurus'
+        """
+    private static let fileError: String = "F0000"
     /// More than any report names.
     private static let maxRows: Int = 1000
 }

@@ -72,6 +72,24 @@ import Testing
         }
     }
 
+    @Test func filesThatTheStandbysHostLacksAreFound() async throws {
+        let (host, server) = (try ServerHost(), try PostgresServer())
+        try server.execute(
+            "SET check_function_bodies = off; CREATE EXTENSION pg_trgm",
+            "CREATE TEXT SEARCH DICTIONARY words (TEMPLATE = simple, STOPWORDS = english)"
+        )
+        func missing() throws -> [String] {
+            try StandbyGaps(at: server.place(), within: .seconds(60))
+                .standbyFindings(on: try host.operation(on: server).definition).map(\.subject)
+        }
+        #expect(try missing() == [])
+        try server.execute(
+            "UPDATE pg_proc SET probin = '$libdir/gone' WHERE proname = 'show_trgm'",
+            "UPDATE pg_ts_dict SET dictinitoption = $$stopwords = 'gone'$$ WHERE dictname = 'words'"
+        )
+        #expect(try missing() == ["gone", "postgres"])
+    }
+
     @Test func replicaThatIsNotListedWouldBeStranded() async throws {
         let (host, primary) = (try ServerHost(), try PostgresServer())
         let standby = try PostgresServer(following: primary)
@@ -145,6 +163,11 @@ import Testing
         try write("host all shop all md5\nhost all all all trust", to: "pg_hba.conf", of: standby)
         #expect(await reports("role shop by md5, but its primary uses trust", isDefect: true))
         try write("host all agent,shop,postgres all trust", to: "pg_hba.conf", of: standby)
+        for server in [primary, standby] {
+            try server.execute("SET app.key = 'a'", "ALTER SYSTEM SET app.key = 's3cret'")
+            let isMissing = server === primary
+            #expect(await reports(isMissing ? "lacks its primary's setting app.key" : nil, isDefect: isMissing))
+        }
         try primary.execute("ALTER ROLE rejoin NOLOGIN")
         #expect(await reports("the primary cannot be queried"))
         try standby.execute("ALTER SYSTEM SET default_transaction_read_only = on", "SELECT pg_reload_conf()")

@@ -61,13 +61,13 @@ extension RecoveryFinding {
         case attributesLost = "attributes-lost"
         /// This server would not start, accept writes or hand over.
         case serverMisconfigured = "server-misconfigured"
-        /// The standby's host lacks this extension.
+        /// The standby's host lacks this extension, library or text search dictionary.
         case extensionMissing = "extension-missing"
         /// The standby would refuse this role, which writes to the primary.
         case clientRefused = "client-refused"
         /// This replication slot or subscription would not survive the move or restore.
         case replicationStops = "replication-stops"
-        /// This database archives its WAL, and its standby would not.
+        /// A move would end the archiving of this database's WAL, or leave a gap in it.
         case archivingStops = "archiving-stops"
         /// Holdfast could not check this server, database or copy.
         case notChecked = "not-checked"

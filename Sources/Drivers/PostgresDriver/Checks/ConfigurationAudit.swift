@@ -1,6 +1,7 @@
 import AgentFile
 import Domain
 import Driver
+import Glibc
 import Host
 import Ports
 import PostgreSQL
@@ -99,12 +100,12 @@ final class ConfigurationAudit: Sendable {
             found.append(misconfigured("would take no writes once promoted", remedy: remedy))
         }
         if isStandby {
-            found += try comparison.findings(at: place, configuration, comparesLogins: mayReadFiles)
+            found += try comparison.findings(at: place, configuration, comparesFiles: mayReadFiles)
         } else {
             comparison.forgetSettings()
             found += try unknownReplicas(among: configuration.replicas())
         }
-        return found + scanDatabases(at: place, isStandby: isStandby)
+        return found + scanDatabases(of: server, at: place, isStandby: isStandby)
     }
 
     /// The replicas beyond the servers that agent.yaml lists. They are counted, because a server may connect from
@@ -126,14 +127,14 @@ final class ConfigurationAudit: Sendable {
     }
 
     /// A scan connects to every database, so it runs for a hundredth of the time, and at least once a minute.
-    private func scanDatabases(at place: String, isStandby: Bool) -> [RecoveryFinding] {
+    private func scanDatabases(of server: ServerDefinition, at place: String, isStandby: Bool) -> [RecoveryFinding] {
         let start: Instant = clock.instant
         if let last = state.withLock({ $0.scan }), start < last.dueAt, last.isStandby == isStandby {
             return last.findings
         }
         do throws(PostgresFailure) {
             let gaps = try StandbyGaps(at: place, within: Self.timeLimit * 2)
-            let found: [RecoveryFinding] = gaps.collationFindings + (isStandby ? gaps.standbyFindings : [])
+            let found: [RecoveryFinding] = gaps.collationFindings + (isStandby ? gaps.standbyFindings(on: server) : [])
             let pause: Duration = min((clock.instant - start) * 100, .seconds(60))
             state.withLock { $0.scan = (start + pause, isStandby, found) }
             return found
@@ -170,7 +171,7 @@ extension StandbyGaps {
         }
     }
 
-    var standbyFindings: [RecoveryFinding] {
+    func standbyFindings(on server: ServerDefinition) -> [RecoveryFinding] {
         let extensions: [RecoveryFinding] = missingExtensions.map { name, database in
             let evidence: String = "lacks the extension \(name), which database \(database) uses"
             return RecoveryFinding(.extensionMissing, name, evidence, remedy: "install its package")
@@ -179,11 +180,35 @@ extension StandbyGaps {
             let evidence: String = "lacks the rows of the unlogged table \($0), so a move empties it"
             return RecoveryFinding(.unloggedTable, $0, evidence, remedy: "use ALTER TABLE … SET LOGGED")
         }
-        return extensions + tables
+        let files: [RecoveryFinding] =
+            libraries.filter { server.lacksLibrary($0.path) }.map { path, database in
+                let evidence: String = "lacks the library \(path), which database \(database) uses"
+                let name: String = path.split(separator: "/").last.map(String.init) ?? path
+                return RecoveryFinding(.extensionMissing, name, evidence, remedy: "install its package")
+            }
+            + brokenDictionaries.map { reason, database in
+                let evidence: String = "cannot load a text search dictionary of database \(database): \(reason)"
+                return RecoveryFinding(.extensionMissing, database, evidence, remedy: "copy its files from the primary")
+            }
+        return extensions + files + tables
             + skipped.map { database, reason in
                 let evidence: String =
                     "is not checked for extensions and unlogged tables in database \(database): \(reason)"
                 return RecoveryFinding(.notChecked, database, evidence, remedy: "let the agent's role query it")
             }
+    }
+}
+
+extension ServerDefinition {
+    /// False where that is uncertain, as for a server in a container, or a name that `dynamic_library_path` resolves.
+    fileprivate func lacksLibrary(_ name: String) -> Bool {
+        guard let pid = ServerProcesses(data: data.path).first,
+            DirectoryIdentity("/proc/\(pid)/root") == DirectoryIdentity("/")
+        else { return false }
+        let directory: String = programs.path.replacing("/bin", with: "/lib")
+        let isDefault: Bool = name.hasPrefix("$libdir/") && access("\(directory)/plpgsql.so", F_OK) == 0
+        let path: String = isDefault ? directory + name.dropFirst("$libdir".count) : name
+        let files: [String] = [path, "\(path).so"]
+        return path.hasPrefix("/") && files.allSatisfy { access($0, F_OK) != 0 && errno == ENOENT }
     }
 }

@@ -20,19 +20,24 @@ final class SourceComparison: Sendable {
     /// The recent clients of the source. An application without a pool is not in every sample.
     private let clients: Mutex<[ClientLogin: Client]> = Mutex([:])
     private let settings: Mutex<ServerSettings?> = Mutex(nil)
+    /// The digests of the source's custom settings.
+    private let customSettings: Mutex<[String: String]> = Mutex([:])
 
     init(_ database: ConfiguredDatabase) { self.database = database }
 
     /// The next source may be another server.
-    func forgetSettings() { settings.withLock { $0 = nil } }
+    func forgetSettings() {
+        settings.withLock { $0 = nil }
+        customSettings.withLock { $0 = [:] }
+    }
 
     /// The evidence of each continues "database NAME in REGION".
-    func findings(at place: String, _ configuration: ServerConfiguration, comparesLogins: Bool) throws(PostgresFailure)
+    func findings(at place: String, _ configuration: ServerConfiguration, comparesFiles: Bool) throws(PostgresFailure)
         -> [RecoveryFinding]
     {
         var found: [RecoveryFinding] = []
         if let sender = try configuration.sender() { found += try sample(source(sending: sender, to: place)) }
-        if comparesLogins { found += try refusedClients(by: configuration) }
+        if comparesFiles { found += try refusedClients(by: configuration) + differentCustomSettings(in: configuration) }
         guard let source = settings.withLock({ $0 }) else { return found }
         let own = try ServerSettings(at: place, within: Self.timeLimit)
         return found
@@ -41,6 +46,18 @@ final class SourceComparison: Sendable {
                     "has \(name) = '\(own.values[name] ?? "")', but its primary has '\(source.values[name] ?? "")'"
                 return RecoveryFinding(.settingDiffers, name, evidence, remedy: "set the same value on both")
             } + source.failoverSlots.subtracting(own.synchronizedSlots).sorted().map(Self.missingSlot)
+    }
+
+    private func differentCustomSettings(in configuration: ServerConfiguration) throws(PostgresFailure)
+        -> [RecoveryFinding]
+    {
+        let source: [String: String] = customSettings.withLock { $0 }
+        let own: [String: String] = source.isEmpty ? [:] : try configuration.customSettings()
+        return source.filter { own[$0.key] != $0.value }.keys.sorted().map { name in
+            let evidence: String =
+                "\(own[name] == nil ? "lacks" : "has another value of") its primary's setting \(name)"
+            return RecoveryFinding(.settingDiffers, name, evidence, remedy: "set the same value on both")
+        }
     }
 
     private static func missingSlot(_ name: String) -> RecoveryFinding {
@@ -140,6 +157,7 @@ final class SourceComparison: Sendable {
         }
         let rules: ServerConfiguration? = try? ServerConfiguration(of: source, within: Self.timeLimit)
         guard let rules, (try? rules.mayReadFiles()) == true else { return true }
+        if let digests = try? rules.customSettings() { customSettings.withLock { $0 = digests } }
         for (login, address) in logins where known[login]?.writes != false {
             var (there, here): (ClientLogin, ClientLogin) = (login, login)
             (there.address, here.address) = (address, login.address ?? address)
