@@ -509,14 +509,14 @@ struct WorkloadDetectorTests {
 
     @Test func steadyCommitsEndSoonAfterTheLastOne() {
         let story = Story("idle") { $0.idle() }
-        #expect(story.activity(at: -5) == ClientActivity(hasCommitted: true, isSteady: true, writers: ["shop"]))
-        #expect(story.activity(at: 10) == ClientActivity(hasCommitted: true, writers: ["shop"]))
+        #expect(story.activity(at: -5) == ClientActivity(committed: ["shop"], steady: ["shop"], writers: ["shop"]))
+        #expect(story.activity(at: 10) == ClientActivity(committed: ["shop"], writers: ["shop"]))
     }
 
     @Test func countersFromBeforeThePromotionProveNoCommit() {
         let story = promoted { $0.idle() }
         #expect(story.activity(at: -5) == nil && story.activity(at: 55) == ClientActivity())
-        #expect(story.activity(at: 60)?.hasCommitted == true && story.activity(at: 60)?.isSteady == false)
+        #expect(story.activity(at: 60)?.committed == ["shop"] && story.activity(at: 60)?.steady == [])
     }
 
     @Test(arguments: [true, false]) func onlyARoleWithoutSessionsIsRefused(disconnects: Bool) {

@@ -54,27 +54,28 @@ extension Monitoring {
         else { return nil }
         let accepted: [FindingPattern] =
             (state.plan.accepted ?? []) + (state.movedBy?.operatorRequest?.overrides.acceptedFindings ?? [])
-        var (wasBusy, isAwaited): (Bool, Bool) = (false, false)
+        var (wasBusy, awaited): (Bool, [String]) = (false, [])
         let watched: [DatabaseName] = agents.all(in: [move.target]).flatMap { databases(of: move.application, on: $0) }
             .map(\.name)
         for (name, source) in history[move.source, default: [:]].sorted(by: { $0.key < $1.key })
         where watched.contains(name) {
             let target: ClientHistory.Entry? = history[move.target]?[name].flatMap { $0.isCurrent ? $0 : nil }
-            let isMissed: Bool = source.activity.isSteady && target?.activity.hasCommitted != true
+            let missing: [String] = source.activity.databases(missingOn: target?.activity)
             let refusals: [(finding: RecoveryFinding, since: Instant)] = (target?.refusedSince ?? [:])
-                .filter { source.activity.isApplication($0.key, isMissed: isMissed) }
+                .filter { source.activity.isApplication($0.key, isMissed: !missing.isEmpty) }
                 .sorted { $0.key < $1.key }
                 .map { (Self.refusal(of: $0.key, by: name, in: move.target), $0.value) }
                 .filter { finding, _ in !accepted.contains { $0.matches(finding) } }
             if let lasting = refusals.first(where: { now.instant - $0.since >= Self.maxRefusalTime }) {
                 return .refused(reason: lasting.finding.text)
             }
-            wasBusy = wasBusy || source.activity.isSteady
-            isAwaited = isAwaited || isMissed || !refusals.isEmpty
+            wasBusy = wasBusy || !source.activity.steady.isEmpty
+            awaited += missing.map { "the clients that were writing to \($0) have not committed in \(move.target)" }
+            awaited += refusals.map(\.finding.evidence)
         }
-        guard isAwaited else { return wasBusy ? .committed : nil }
+        guard let reason = awaited.first else { return wasBusy ? .committed : nil }
         let caching: Duration = state.plan.dns.flatMap(\.records).map(\.ttl).max() ?? .zero
-        return .awaited(timeout: Self.maxReconnectTime + min(caching, Self.maxCaching))
+        return .awaited(reason: reason, timeout: Self.maxReconnectTime + min(caching, Self.maxCaching))
     }
 
     private static func refusal(of role: String, by database: DatabaseName, in region: RegionID) -> RecoveryFinding {

@@ -188,7 +188,6 @@ extension Recovery {
                 details: (isWhole ? [] : [execution.state.endingReason]) + lapses + rest(ofDrillAfter: header)
                     + summary
             )
-            if execution.state.clientsCommitted == false { pageAboutAbsentClients(of: header) }
             reportDrill(after: header)
         case .failed, .compensated, .aborted:
             let cause: FailoverCause? = cluster.applications[header.application].flatMap {

@@ -38,18 +38,6 @@ extension Recovery {
         }
     }
 
-    /// A client without a password, or with another address, leaves no refusal in the server's log.
-    mutating func pageAboutAbsentClients(of move: ExecutionHeader) {
-        raise(
-            .execution(move.id, move.application),
-            move.headline("\(move.application) has not written since it moved to \(move.target)"),
-            details: [
-                "its clients were committing steadily in \(move.source) until \(move.id)",
-                "check that they run, connect to the new primary, and can log in there",
-            ]
-        )
-    }
-
     mutating func reviewRefusedLogins(of state: ApplicationState) {
         guard monitoring.refusesLogins(of: state), let move = cluster.presentMove(of: state)?.state else { return }
         let age: Duration = move.endedAt.map { now.wall - $0 } ?? .zero

@@ -91,7 +91,7 @@ extension Execution {
     /// How the clients of a move's source fare in its target (safety contract, 3.20).
     package enum Clients: Hashable, Sendable {
         /// They have yet to commit, and may take this long after the last step.
-        case awaited(timeout: Duration)
+        case awaited(reason: String, timeout: Duration)
         case committed
         /// Their logins keep being refused.
         case refused(reason: String)

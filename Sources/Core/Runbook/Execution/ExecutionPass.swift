@@ -268,10 +268,12 @@ extension ExecutionPass {
         case nil: endForward()
         case .committed: endForward(clientsCommitted: true)
         case .refused(let reason): end(.failed, reason: reason, clientsCommitted: false)
-        case .awaited(let timeout):
+        case .awaited(let reason, let timeout):
             let end: Instant = execution.clientsAwaitedUntil ?? now.instant + timeout
             execution.clientsAwaitedUntil = end
-            if now.instant >= end { endForward(clientsCommitted: false) }
+            guard now.instant >= end else { return }
+            let advice: String = "check that they run, connect to the new primary, and can log in there"
+            self.end(.failed, reason: "every step is done, but \(reason): \(advice)", clientsCommitted: false)
         }
     }
 

@@ -12,7 +12,6 @@ extension ExecutionState {
         guard verification.claim.status != .refuted, !verification.isMissing else {
             return MeasuredSpan(sentences: ["The recovery was not verified, because a step failed or was skipped."])
         }
-        guard clientsCommitted != false else { return MeasuredSpan(sentences: ["No client was seen to commit."]) }
         let backups: [StepProgress] = steps.filter { $0.step.action.backupAction != nil }
         // Of some backups, backup.test only verifies the checksums.
         if header.onlyTestsBackups, backups.allSatisfy({ $0.outputs[Self.builtInOutput] == nil }) {

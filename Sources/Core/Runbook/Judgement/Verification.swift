@@ -52,10 +52,6 @@ struct Verification {
             return state.header.isMove ? .notChecked(because: reason) : .refuted(by: reason, at: end)
         }
         if !isServiceVerified, let doubt { return doubt }
-        if state.clientsCommitted == false {
-            let (source, target): (RegionID, RegionID) = (state.header.source, state.header.target)
-            return .notChecked(because: "clients were writing in \(source), and no commit was seen in \(target)")
-        }
         guard let time = passed.compactMap(\.forward.since).max() else {
             return .notChecked(
                 because: "no step verifies the result; add an http.verify step to scenario \(state.header.scenario), "

@@ -3,11 +3,15 @@ import PostgreSQL
 
 /// Finds out whether the clients of a primary commit, and which are refused (safety contract, 3.20).
 struct ClientActivityDetector: Sendable {
-    /// The committed changes of each database's tables at their last scan.
-    private var committed: [String: [String: Int]] = [:]
-    private var hasCommitted: Bool = false
-    /// The readings that have shown commits.
-    private var commits: Streak?
+    private struct Database: Sendable {
+        /// The committed changes of its tables at their last scan.
+        var counts: [String: Int]
+        var hasCommitted: Bool = false
+        /// The readings that have shown commits.
+        var commits: Streak?
+    }
+
+    private var databases: [String: Database] = [:]
     /// When each role was last refused.
     private var refusals: [String: Instant] = [:]
 
@@ -15,17 +19,18 @@ struct ClientActivityDetector: Sendable {
         -> ClientActivity
     {
         let (sample, now): (WorkloadSample, Instant) = (interval.sample, interval.end)
-        let isCommitting: Bool = countCommits(in: sample)
-        hasCommitted = hasCommitted || isCommitting
-        commits.record(isCommitting ? 1 : 0, at: now, pause: Self.maxPause)
+        countCommits(in: sample, at: now)
         for refusal in new { refusals[refusal.role] = now }
         refusals = refusals.filter { now - $0.value <= Self.refusalRetention }
         let refused: [String: Instant] = refusals.filter { role, time in
             now - time <= Self.maxBackoff && sample.connections { $0.role == role } == 0
         }
+        let steady: [String: Database] = databases.filter { _, database in
+            database.commits.map { $0.count >= 3 && $0.length >= Self.minSteadyTime } ?? false
+        }
         return ClientActivity(
-            hasCommitted: hasCommitted,
-            isSteady: commits.map { $0.count >= 3 && $0.length >= Self.minSteadyTime } ?? false,
+            committed: Array(databases.filter(\.value.hasCommitted).keys),
+            steady: Array(steady.keys),
             writers: writes.writers.keys.map(\.role),
             refused: Array(refused.keys),
             suspect: Array(refusals.keys)
@@ -33,16 +38,20 @@ struct ClientActivityDetector: Sendable {
     }
 
     /// A database's own counters include catalogs and rollbacks, and may be from an earlier time as a primary.
-    private mutating func countCommits(in sample: WorkloadSample) -> Bool {
-        committed = committed.filter { sample.databases[$0.key] != nil }
-        var hasGrown: Bool = false
-        for (name, database) in sample.databases where database.tables != nil || database.changedRows == 0 {
-            let counts: [String: Int] = database.tables?.tables.mapValues(\.committed) ?? [:]
-            guard let earlier = committed.updateValue(counts, forKey: name) else { continue }
+    private mutating func countCommits(in sample: WorkloadSample, at now: Instant) {
+        databases = databases.filter { sample.databases[$0.key] != nil }
+        for (name, current) in sample.databases {
+            let counts: [String: Int]? =
+                current.tables?.tables.mapValues(\.committed) ?? (current.changedRows == 0 ? [:] : nil)
+            guard var database = databases.removeValue(forKey: name) ?? counts.map({ Database(counts: $0) }) else {
+                continue
+            }
             // ANALYZE resets a table's count.
-            hasGrown = hasGrown || counts.contains { $0.value > 0 && $0.value != earlier[$0.key] }
+            let hasGrown: Bool = counts?.contains { $0.value > 0 && $0.value != database.counts[$0.key] } == true
+            (database.counts, database.hasCommitted) = (counts ?? database.counts, database.hasCommitted || hasGrown)
+            database.commits.record(hasGrown ? 1 : 0, at: now, pause: Self.maxPause)
+            databases[name] = database
         }
-        return hasGrown
     }
 
     /// One reading may be missed.

@@ -30,8 +30,8 @@ actor WorkloadWatch {
     {
         failingSince = checkIsFailing ? failingSince ?? now : nil
         suspiciousSince = detector.isSuspicious ? suspiciousSince ?? now : nil
-        // A move waits for the first commit on its new primary.
-        let awaitedSince: Instant? = detector.activity?.hasCommitted == false ? detector.closedAt : nil
+        // A move waits for the first commits on its new primary.
+        let awaitedSince: Instant? = detector.activity == nil ? nil : detector.closedAt
         let isUrgent: Bool = [failingSince, suspiciousSince, awaitedSince].contains {
             $0.map { now - $0 < Self.maxUrgency } == true
         }

@@ -946,10 +946,10 @@ extension DocComments {
         RecoveryFinding.Code/setting-differs This setting would have another value after the move or restore.
         RecoveryFinding.Code/attributes-lost The restored files of this set lack their owner, an ACL or an extended attribute.
         RecoveryFinding.Code/server-misconfigured This server would not start, accept writes or hand over.
-        RecoveryFinding.Code/extension-missing The standby's host lacks this extension.
+        RecoveryFinding.Code/extension-missing The standby's host lacks this extension, library or text search dictionary.
         RecoveryFinding.Code/client-refused The standby would refuse this role, which writes to the primary.
         RecoveryFinding.Code/replication-stops This replication slot or subscription would not survive the move or restore.
-        RecoveryFinding.Code/archiving-stops This database archives its WAL, and its standby would not.
+        RecoveryFinding.Code/archiving-stops A move would end the archiving of this database's WAL, or leave a gap in it.
         RecoveryFinding.Code/not-checked Holdfast could not check this server, database or copy.
         RecoveryFinding.Code/not-compared A drill restored a dump or archive of this set, and neither compared it with production nor queried it.
         RecoveryFinding.Code/drill-unverified The last run of this drill verified nothing.

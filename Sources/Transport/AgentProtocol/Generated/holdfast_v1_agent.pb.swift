@@ -321,25 +321,26 @@ nonisolated struct WireDatabaseDescription: Sendable {
   fileprivate var _clients: WireClientActivity? = nil
 }
 
-/// What the clients of a primary do. A move compares that of its target with that of its source.
+/// What the clients of a primary do. A move compares that of its target with that of its source. At most 64 names of
+/// each list are read.
 nonisolated struct WireClientActivity: Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
   // methods supported on all messages.
 
-  /// Whether any has committed to a table since the server began to take writes.
-  var committed: Bool = false
+  /// The server's databases in whose tables clients have committed since it began to take writes.
+  var committed: [String] = []
 
-  /// Whether they commit so regularly that a pause would be unusual.
-  var steady: Bool = false
+  /// Those in which they commit so regularly that a pause would be unusual.
+  var steady: [String] = []
 
-  /// The roles that were recently seen writing. At most 64 are read.
+  /// The roles that were recently seen writing.
   var writers: [String] = []
 
-  /// The roles whose logins are being refused, and that have no session. At most 64 are read.
+  /// The roles whose logins are being refused, and that have no session.
   var refused: [String] = []
 
-  /// The roles that had a login refused in the last ten minutes. At most 64 are read.
+  /// The roles that had a login refused in the last ten minutes.
   var suspect: [String] = []
 
   var unknownFields = SwiftProtobuf.UnknownStorage()
@@ -1438,8 +1439,8 @@ nonisolated extension WireClientActivity: SwiftProtobuf.Message, SwiftProtobuf._
       // allocates stack space for every case branch when no optimizations are
       // enabled. https://github.com/apple/swift-protobuf/issues/1034
       switch fieldNumber {
-      case 1: try { try decoder.decodeSingularBoolField(value: &self.committed) }()
-      case 2: try { try decoder.decodeSingularBoolField(value: &self.steady) }()
+      case 1: try { try decoder.decodeRepeatedStringField(value: &self.committed) }()
+      case 2: try { try decoder.decodeRepeatedStringField(value: &self.steady) }()
       case 3: try { try decoder.decodeRepeatedStringField(value: &self.writers) }()
       case 4: try { try decoder.decodeRepeatedStringField(value: &self.refused) }()
       case 5: try { try decoder.decodeRepeatedStringField(value: &self.suspect) }()
@@ -1449,11 +1450,11 @@ nonisolated extension WireClientActivity: SwiftProtobuf.Message, SwiftProtobuf._
   }
 
   func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
-    if self.committed != false {
-      try visitor.visitSingularBoolField(value: self.committed, fieldNumber: 1)
+    if !self.committed.isEmpty {
+      try visitor.visitRepeatedStringField(value: self.committed, fieldNumber: 1)
     }
-    if self.steady != false {
-      try visitor.visitSingularBoolField(value: self.steady, fieldNumber: 2)
+    if !self.steady.isEmpty {
+      try visitor.visitRepeatedStringField(value: self.steady, fieldNumber: 2)
     }
     if !self.writers.isEmpty {
       try visitor.visitRepeatedStringField(value: self.writers, fieldNumber: 3)

@@ -81,22 +81,22 @@ extension WireDatabaseDescription: WireReadable {
 
 extension WireClientActivity: WireReadable {
     init(_ activity: ClientActivity) {
+        func lines(_ names: [String]) -> [String] { names.map { $0.oneLine() } }
         self.init()
-        (committed, steady) = (activity.hasCommitted, activity.isSteady)
-        (writers, refused) = (activity.writers.map { $0.oneLine() }, activity.refused.map { $0.oneLine() })
-        suspect = activity.suspect.map { $0.oneLine() }
+        (committed, steady) = (lines(activity.committed), lines(activity.steady))
+        (writers, refused, suspect) = (lines(activity.writers), lines(activity.refused), lines(activity.suspect))
     }
 
     func read() throws(FieldFault) -> ClientActivity {
-        func roles(_ names: [String], _ field: String) throws(FieldFault) -> [String] {
-            try names.prefix(ClientActivity.maxRoles).map { name throws(FieldFault) in try Field.text(name, field) }
+        func texts(_ names: [String], _ field: String) throws(FieldFault) -> [String] {
+            try names.prefix(ClientActivity.maxNames).map { name throws(FieldFault) in try Field.text(name, field) }
         }
         return ClientActivity(
-            hasCommitted: committed,
-            isSteady: steady,
-            writers: try roles(writers, "writers"),
-            refused: try roles(refused, "refused"),
-            suspect: try roles(suspect, "suspect")
+            committed: try texts(committed, "committed"),
+            steady: try texts(steady, "steady"),
+            writers: try texts(writers, "writers"),
+            refused: try texts(refused, "refused"),
+            suspect: try texts(suspect, "suspect")
         )
     }
 }

@@ -6,7 +6,7 @@ import Testing
 
 /// A move is verified by its source's clients (safety contract, 3.20).
 @Suite struct ClientProofTests {
-    private static let busy = ClientActivity(hasCommitted: true, isSteady: true, writers: ["shop"])
+    private static let busy = ClientActivity(committed: ["shop"], steady: ["shop"], writers: ["shop"])
     private let cluster = Cluster.withPostgres()
 
     private func report(_ clients: ClientActivity?, by agent: AgentID) {
@@ -43,41 +43,33 @@ import Testing
     @Test func moveEndsVerifiedOnceClientsHaveCommitted() throws {
         try move(to: ClientActivity())
         #expect(execution(1)?.view(at: cluster.moment).waitingFor == ["clients to commit in b"])
-        report(ClientActivity(hasCommitted: true), by: "b1")
+        report(ClientActivity(committed: ["shop"]), by: "b1")
         cluster.run(for: .seconds(2))
         #expect(execution(1)?.ending == .succeeded && execution(1)?.judgement?.verification.isConfirmed == true)
     }
 
-    @Test func moveWhoseClientsStayAwayIsNotVerified() throws {
-        try move(to: ClientActivity())
-        cluster.run(for: .seconds(40))
-        cluster.restartController()
-        cluster.run(for: .seconds(15))
-        #expect(execution(1)?.ending == .succeeded && execution(1)?.judgement?.verdict.status == .notChecked)
-        #expect(active == "b" && execution(1)?.judgement?.rto.measured == nil)
-    }
-
     @Test func clientsThatStayAwayPageUntilTheyCommit() throws {
-        let title = "app has not written since it moved to b"
-        try move(to: ClientActivity())
+        let title = "app-1 ended: failed"
+        try move(from: ClientActivity(steady: ["shop", "wiki"]), to: ClientActivity(committed: ["wiki"]))
         cluster.run(for: .seconds(40))
-        report(ClientActivity(writers: ["dba"]), by: "b1")
+        #expect(active == "b" && execution(1)?.judgement?.verdict.evidence.contains("writing to shop") == true)
+        report(ClientActivity(committed: ["wiki"], writers: ["dba"]), by: "b1")
         cluster.run(for: .seconds(10))
         #expect(cluster.pages.last?.title == title && cluster.briefing?.service != .served)
-        report(ClientActivity(hasCommitted: true), by: "b1")
+        report(ClientActivity(committed: ["shop", "wiki"]), by: "b1")
         cluster.run(for: .seconds(10))
         #expect(cluster.pages.last?.title == "resolved: \(title)")
     }
 
     @Test func idleApplicationIsNotWaitedFor() throws {
-        try move(from: ClientActivity(hasCommitted: true, writers: ["shop"]), to: ClientActivity())
+        try move(from: ClientActivity(committed: ["shop"], writers: ["shop"]), to: ClientActivity())
         #expect(execution(1)?.judgement?.verification.isConfirmed == true)
     }
 
     @Test(arguments: [
         (busy, ClientActivity(refused: ["shop"])),
-        (busy, ClientActivity(hasCommitted: true, refused: ["shop"])),
-        (ClientActivity(hasCommitted: true, isSteady: true), ClientActivity(refused: ["shop"])),
+        (busy, ClientActivity(committed: ["shop"], refused: ["shop"])),
+        (ClientActivity(committed: ["shop"], steady: ["shop"]), ClientActivity(refused: ["shop"])),
     ])
     func refusedApplicationIsMovedBackOnce(source: ClientActivity, target: ClientActivity) throws {
         try move(from: source, to: target)
@@ -98,14 +90,14 @@ import Testing
     }
 
     @Test func refusalsThatAreNotTheApplicationsMoveNothing() throws {
-        let source = ClientActivity(hasCommitted: true, isSteady: true, writers: ["shop", "old"], suspect: ["old"])
+        let source = ClientActivity(committed: ["shop"], steady: ["shop"], writers: ["shop", "old"], suspect: ["old"])
         try move(from: source, to: ClientActivity(refused: ["old", "exporter", "postgres"]))
         cluster.run(for: .seconds(60))
-        #expect(execution(1)?.ending == .succeeded && active == "b")
+        #expect(execution(2) == nil && active == "b")
     }
 
     @Test(arguments: [10, 120]) func idleApplicationIsMovedBackOnlyIfItIsRefusedSoon(delay: Int) throws {
-        try move(from: ClientActivity(hasCommitted: true, writers: ["shop"]), to: ClientActivity())
+        try move(from: ClientActivity(committed: ["shop"], writers: ["shop"]), to: ClientActivity())
         cluster.run(for: .seconds(delay))
         report(ClientActivity(refused: ["shop"]), by: "b1")
         cluster.run(for: .seconds(40))
@@ -115,14 +107,14 @@ import Testing
 
     @Test func briefRefusalMovesNothing() throws {
         try move(to: ClientActivity(refused: ["shop"]))
-        report(ClientActivity(hasCommitted: true), by: "b1")
+        report(ClientActivity(committed: ["shop"]), by: "b1")
         cluster.run(for: .seconds(60))
         #expect(execution(1)?.ending == .succeeded && active == "b")
     }
 
     @Test func acceptedRefusalMovesNothing() throws {
         let accepted = try #require(FindingPattern(rawValue: "client-refused:shop"))
-        try move(to: ClientActivity(hasCommitted: true, refused: ["shop"]), overriding: [.finding(accepted)])
+        try move(to: ClientActivity(committed: ["shop"], refused: ["shop"]), overriding: [.finding(accepted)])
         cluster.run(for: .seconds(60))
         #expect(execution(1)?.ending == .succeeded && active == "b")
     }
@@ -134,7 +126,7 @@ import Testing
         report(ClientActivity(refused: ["shop", "jobs"]), by: "b1")
         cluster.run(for: .seconds(60))
         #expect(active == "b" && !cluster.pages.contains { $0.title.hasPrefix("resolved: app-1") })
-        report(ClientActivity(hasCommitted: true), by: "b1")
+        report(ClientActivity(committed: ["shop"]), by: "b1")
         cluster.run(for: .seconds(10))
         #expect(cluster.pages.last?.title == "resolved: app-1 ended: failed")
     }
