@@ -1,0 +1,1 @@
+"""Planned moves to a standby whose configuration differs from the primary's."""
