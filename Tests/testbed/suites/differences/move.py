@@ -1,11 +1,13 @@
 """One planned move to a standby with some differences, and what the application saw of it."""
 
 import time
+from contextlib import suppress
 from dataclasses import dataclass, field
 from enum import Enum
 from typing import Any
 
-from testbed.suites.differences.cluster import DifferencesCluster, Fingerprint, changes, takes_writes
+from testbed.hosts.namespace import NamespaceHost
+from testbed.suites.differences.cluster import DifferencesCluster, Fingerprint, changes, is_locked_out, takes_writes
 from testbed.suites.differences.screening import Group
 from testbed.support.answer import DONE, REFUSED, Answer
 from testbed.support.claims import wait_for
@@ -93,6 +95,8 @@ class Mover:
             if answer.code != REFUSED:
                 cluster.find_active()
                 if cluster.active is not source:
+                    if answer.code != DONE and is_locked_out(cluster.fingerprint()) and self.returns_to(source):
+                        return Move(Outcome.ROLLED_BACK, message(answer))
                     return Move(Outcome.MOVED, "" if answer.code == DONE else message(answer))
                 if self.start_time() != started:
                     return Move(Outcome.ROLLED_BACK, message(answer))
@@ -105,6 +109,16 @@ class Mover:
 
         move: Move = wait_for("a move, or a refusal that does not name the marker", conclusive_move, pause=0.5)
         return move
+
+    def returns_to(self, source: NamespaceHost) -> bool:
+        """Holdfast switches back after the failed command has ended. Waits for that, and for its rejoin."""
+        def has_returned() -> bool:
+            self.cluster.find_active()
+            return self.cluster.active is source and takes_writes(self.cluster.fingerprint()) and self.cluster.follows(3)
+
+        with suppress(Failure):
+            wait_for("the rollback", has_returned, pause=0.5)
+        return self.cluster.active is source
 
     def start_time(self) -> str:
         """Every move stops the primary, so this tells a refusal from a rollback."""

@@ -3,6 +3,7 @@
 import os
 import shutil
 import sys
+import textwrap
 import time
 from collections import Counter
 from pathlib import Path
@@ -93,14 +94,15 @@ class Runner:
             self.record(group, FAILED, f"{outcome}, and {'the results differ' if move.changes else 'not for a login'}", move.reason,
                         *move.changes)
         elif is_right and named:
-            self.record(named, outcome, " ".join(one.setting for one in named))
+            self.record(named, outcome, *textwrap.wrap(" ".join(one.setting for one in named), WIDTH))
             self.judge_rest([one for one in group if one not in named])
         else:
             self.cluster.diary.note(f"{len(group)} differences are split")
             for part in [[one] for one in group] if move.changes and group[0] in self.screening.noticed else halves(group):
                 self.judge(part)
-            if not is_right and all(self.verdicts[one.name] == Outcome.MOVED.value for one in group):
-                self.record(group, FAILED, f"{outcome} wrongly together, although each half moves", move.reason, *move.changes)
+            # One difference may hide another from Holdfast.
+            if not is_right and all(self.verdicts[one.name] != FAILED for one in group):
+                self.record(group, FAILED, f"{outcome} wrongly together, although each part passes", move.reason, *move.changes)
 
     def judge_rest(self, rest: Group) -> None:
         """What the workload notices and Holdfast did not name would fail together too."""
