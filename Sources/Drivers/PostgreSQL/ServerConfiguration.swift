@@ -92,11 +92,12 @@ package struct ServerConfiguration {
         return !ServerState.sourcesOfOneSession.contains(source)
     }
 
-    /// A digest of each setting in the files that PostgreSQL does not know itself. Applications keep secrets in them.
+    /// A digest of each setting in the files that no session shows: those that PostgreSQL does not know, in which
+    /// applications keep secrets, and the encoding that a connection overrides.
     package func customSettings() throws(PostgresFailure) -> [String: String] {
         let query: String = """
             SELECT lower(name) AS name, encode(sha256(convert_to(setting, getdatabaseencoding())), 'hex') AS digest
-            FROM pg_show_all_file_settings() WHERE name LIKE '%.%' AND name NOT LIKE 'holdfast.%'
+            FROM pg_show_all_file_settings() WHERE lower(name) = 'client_encoding' OR name LIKE '%.%' AND name NOT LIKE 'holdfast.%'
                 AND lower(name) NOT IN (SELECT lower(s.name) FROM pg_settings s) ORDER BY seqno
             """
         let pairs: [(String, String)] = try connection.simpleQuery(query).map {

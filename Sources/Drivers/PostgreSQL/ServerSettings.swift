@@ -27,6 +27,7 @@ package struct ServerSettings: Sendable {
     }
 
     /// PostgreSQL's own categories say which settings concern clients, so those of later releases are covered too.
+    /// Their names are translated, so each is found by one of its settings.
     /// The state of a transaction is no configuration, a read-only default is audited separately, and the rest of the
     /// exceptions only tune a host.
     private static let query: String = """
@@ -40,8 +41,9 @@ package struct ServerSettings: Sendable {
             AND name NOT IN (SELECT split_part(unnest(setconfig), '=', 1) FROM pg_db_role_setting
                 WHERE setrole IN (0, (SELECT oid FROM pg_roles WHERE rolname = session_user))
                     AND setdatabase IN (0, (SELECT oid FROM pg_database WHERE datname = current_database())))
-            AND (category LIKE 'Client Connection Defaults%' OR category LIKE 'Version and Platform Compatibility%'
-                OR name IN ('fsync', 'full_page_writes', 'wal_level', 'ssl'))
-            AND name !~ '^(transaction_(read_only|isolation|deferrable)$|default_transaction_read_only$|vacuum_|gin_pending|jit_|lc_messages$|dynamic_library_path$|client_encoding$)'
+            AND (category IN (SELECT category FROM pg_settings WHERE name IN ('search_path', 'DateStyle', 'local_preload_libraries',
+                    'gin_fuzzy_search_limit', 'array_nulls', 'transform_null_equals', 'ignore_checksum_failure'))
+                OR name IN ('fsync', 'full_page_writes', 'wal_level', 'ssl', 'exit_on_error', 'temp_file_limit', 'track_commit_timestamp'))
+            AND name !~ '^(transaction_(read_only|isolation|deferrable)$|default_transaction_read_only$|vacuum_|gin_pending|jit_|dynamic_library_path$|client_encoding$)'
         """
 }

@@ -266,7 +266,8 @@ import Testing
                 ELSE (SELECT min(v) FROM unnest(enumvals) v WHERE v <> setting) END AS value
             FROM pg_settings WHERE vartype IN ('bool', 'enum') AND context IN ('user', 'superuser') AND name !~ 'transaction_'
                 AND category ~ '^(Client Connection Defaults|Version and Platform)' AND name !~ '^jit'
-            UNION ALL VALUES ('search_path', 'sales'), ('TimeZone', 'Asia/Tokyo'), ('statement_timeout', '1min')
+            UNION ALL VALUES ('search_path', 'sales'), ('TimeZone', 'Asia/Tokyo'), ('statement_timeout', '1min'),
+                ('exit_on_error', 'on'), ('ignore_checksum_failure', 'on')
             """
         )
         #expect(changes.count > 10)
@@ -286,7 +287,7 @@ import Testing
         try server.execute("CREATE EXTENSION citext", "CREATE TABLE users (id int PRIMARY KEY, email text UNIQUE)")
         func findings() throws -> [RecoveryFinding] {
             let gaps = try StandbyGaps(at: server.place(), within: .seconds(60))
-            return gaps.standbyFindings + gaps.collationFindings
+            return gaps.standbyFindings(on: try ServerHost().operation(on: server).definition) + gaps.collationFindings
         }
         #expect(try findings() == [])
         try server.execute(
@@ -300,7 +301,11 @@ import Testing
     @Test func unloggedTablesAreFoundInAnyDatabaseExceptThoseOfTheFence() throws {
         let server = try PostgresServer()
         try server.execute("CREATE DATABASE shop", "CREATE SCHEMA holdfast; CREATE UNLOGGED TABLE holdfast.closed ()")
-        #expect(try StandbyGaps(at: server.place(), within: .seconds(60)).standbyFindings == [])
+        #expect(
+            try StandbyGaps(at: server.place(), within: .seconds(60)).standbyFindings(
+                on: try ServerHost().operation(on: server).definition
+            ) == []
+        )
         _ = try PostgresConnection(server.place() + " dbname=shop", until: .now + .seconds(60)).ask(
             "CREATE UNLOGGED TABLE carts ()"
         )
@@ -311,7 +316,9 @@ import Testing
             ("REVOKE CONNECT ON DATABASE shop FROM PUBLIC", "GRANT CONNECT"),
         ] {
             try server.execute(change)
-            let found = try StandbyGaps(at: server.place(user: "agent"), within: .seconds(60)).standbyFindings
+            let found = try StandbyGaps(at: server.place(user: "agent"), within: .seconds(60)).standbyFindings(
+                on: try ServerHost().operation(on: server).definition
+            )
             #expect(found.map(\.id.rawValue) == ["not-checked:shop"] && found[0].evidence.contains(reason))
         }
     }

@@ -21,14 +21,14 @@ final class SourceComparison: Sendable {
     private let clients: Mutex<[ClientLogin: Client]> = Mutex([:])
     private let settings: Mutex<ServerSettings?> = Mutex(nil)
     /// The digests of the source's custom settings.
-    private let customSettings: Mutex<[String: String]> = Mutex([:])
+    private let customSettings: Mutex<[String: String]?> = Mutex(nil)
 
     init(_ database: ConfiguredDatabase) { self.database = database }
 
     /// The next source may be another server.
     func forgetSettings() {
         settings.withLock { $0 = nil }
-        customSettings.withLock { $0 = [:] }
+        customSettings.withLock { $0 = nil }
     }
 
     /// The evidence of each continues "database NAME in REGION".
@@ -51,11 +51,11 @@ final class SourceComparison: Sendable {
     private func differentCustomSettings(in configuration: ServerConfiguration) throws(PostgresFailure)
         -> [RecoveryFinding]
     {
-        let source: [String: String] = customSettings.withLock { $0 }
-        let own: [String: String] = source.isEmpty ? [:] : try configuration.customSettings()
-        return source.filter { own[$0.key] != $0.value }.keys.sorted().map { name in
+        guard let source = customSettings.withLock({ $0 }) else { return [] }
+        let own: [String: String] = try configuration.customSettings()
+        return Set(source.keys).union(own.keys).filter { own[$0] != source[$0] }.sorted().map { name in
             let evidence: String =
-                "\(own[name] == nil ? "lacks" : "has another value of") its primary's setting \(name)"
+                own[name] == nil ? "lacks its primary's setting \(name)" : "sets \(name) differently from its primary"
             return RecoveryFinding(.settingDiffers, name, evidence, remedy: "set the same value on both")
         }
     }
