@@ -169,6 +169,10 @@ let transport: [Target] = [
     ),
 ]
 
+let dumpEngine: [Target.Dependency] = [
+    "AgentFile", "BackupStorage", "ConfigurationFile", "Domain", "Driver", "DumpDriver", "FileDriver", "Host", "Ports",
+]
+
 // What agents do to databases, backups and services.
 let drivers: [Target] = [
     .systemLibrary(
@@ -191,11 +195,18 @@ let drivers: [Target] = [
         ["AWS", "AgentFile", "AgentState", "ConfigurationFile", "Domain", "HTTP", "Host", "Kubernetes", "Ports"],
         small
     ),
+    // Lists the files of a directory, a bucket or a restic repository, and removes their compression and encryption.
+    library(
+        "Drivers/BackupStorage",
+        ["AWS", "AgentFile", "CDriverScripts", "Domain", "Driver", "HTTP", "Host", "Ports"],
+        small
+    ),
     // Self-hosted PostgreSQL: checks, steps, base backups and archived WAL.
     library(
         "Drivers/PostgresDriver",
         [
-            "AWS", "AgentFile", "AgentState", "CDriverScripts", "CLinux", "ConfigurationFile", "Cryptography", "Domain",
+            "AWS", "AgentFile", "AgentState", "BackupStorage", "CDriverScripts", "CLinux", "ConfigurationFile",
+            "Cryptography", "Domain",
             "Driver", "HTTP", "Host", "Logs", "Ports", "PostgreSQL",
         ],
         small
@@ -220,21 +231,32 @@ let drivers: [Target] = [
     library(
         "Drivers/FileDriver",
         [
-            "AgentFile", "AgentState", "CDriverScripts", "CLinux", "Domain", "Driver", "HTTP", "Host", "Ports", "TLS",
+            "AgentFile", "AgentState", "BackupStorage", "CDriverScripts", "CLinux", "Domain", "Driver", "HTTP", "Host",
+            "Ports", "TLS",
             nio, nioPosix,
         ],
         small
     ),
-    // Dumps of MariaDB and MySQL.
+    // What the kinds of databases that are backed up with dumps share, on a host and in a container.
     library(
-        "Drivers/MySQLDriver",
-        ["AgentFile", "AgentState", "CDriverScripts", "Domain", "Driver", "FileDriver", "Host", "Ports"],
+        "Drivers/DumpDriver",
+        [
+            "AgentFile", "BackupStorage", "CDriverScripts", "ConfigurationFile", "Domain", "Driver", "FileDriver",
+            "HTTP", "Host", "Ports",
+        ],
         unoptimized
     ),
+    library("Drivers/PostgresEngine", dumpEngine, unoptimized),
+    library("Drivers/MySQLDriver", dumpEngine + ["Cryptography"], unoptimized),
+    // Registers them.
+    library("Drivers/DatabaseKinds", ["DumpDriver", "MySQLDriver", "PostgresEngine"], unoptimized),
     // Whole applications of Docker Compose.
     library(
         "Drivers/ComposeDriver",
-        ["AgentFile", "AgentState", "CDriverScripts", "Domain", "Driver", "FileDriver", "Host", "Ports", "SQLite"],
+        [
+            "AgentFile", "AgentState", "BackupStorage", "CDriverScripts", "DatabaseKinds", "Domain", "Driver",
+            "DumpDriver", "FileDriver", "Host", "Ports", "SQLite",
+        ],
         unoptimized
     ),
     // Backups of any other store, behind an operator's program.
@@ -243,9 +265,8 @@ let drivers: [Target] = [
     library(
         "Drivers/DriverFactory",
         [
-            "AgentFile", "CloudNativePGDriver", "CommandDriver", "ComposeDriver", "Domain", "Driver", "FileDriver",
-            "HTTP",
-            "MySQLDriver", "PostgresDriver", "RDSDriver",
+            "AgentFile", "CloudNativePGDriver", "CommandDriver", "ComposeDriver", "DatabaseKinds", "Domain", "Driver",
+            "DumpDriver", "FileDriver", "HTTP", "Ports", "PostgresDriver", "RDSDriver",
         ],
         unoptimized
     ),
@@ -427,7 +448,8 @@ let programs: [Target] = [
         [
             "Agent", "AgentCommands", "AgentFile", "AgentState", "CLI", "CPriority", "Client", "ComposeDriver",
             "ConfigurationFile",
-            "Controller", "DNSProviders", "Decision", "Domain", "HTTP", "Hooks", "Host", "JournalFormat",
+            "Controller", "DNSProviders", "Decision", "Domain", "DriverFactory", "HTTP", "Hooks", "Host",
+            "JournalFormat",
             "LineTransport", "Notifiers", "OperatorAPI", "PlanFile", "Ports", "PostgreSQL", "Program", "Runbook",
             "StoreEtcd", "StoreSQLite", "TLS", arguments, logging, nio, signals,
         ],

@@ -11,12 +11,6 @@ const char *const script_clean_replica = (const char[]){
 const char *const script_compose_image = (const char[]){
 #embed "Files/compose-image.sh" suffix(, 0)
 };
-const char *const script_compose_mysql = (const char[]){
-#embed "Files/compose-mysql.sh" suffix(, 0)
-};
-const char *const script_compose_postgres = (const char[]){
-#embed "Files/compose-postgres.sh" suffix(, 0)
-};
 const char *const script_compose_resume = (const char[]){
 #embed "Files/compose-resume.sh" suffix(, 0)
 };
@@ -50,9 +44,6 @@ const char *const script_make_readable = (const char[]){
 const char *const script_mark_archived = (const char[]){
 #embed "Files/mark-archived.sh" suffix(, 0)
 };
-const char *const script_mysql_servers = (const char[]){
-#embed "Files/mysql-servers.sh" suffix(, 0)
-};
 const char *const script_overwrite = (const char[]){
 #embed "Files/overwrite.sh" suffix(, 0)
 };
@@ -65,8 +56,8 @@ const char *const script_read_access_stamp = (const char[]){
 const char *const script_read_content = (const char[]){
 #embed "Files/read-content.sh" suffix(, 0)
 };
-const char *const script_read_mysql_dump = (const char[]){
-#embed "Files/read-mysql-dump.sh" suffix(, 0)
+const char *const script_private_server = (const char[]){
+#embed "Files/private-server.sh" suffix(, 0)
 };
 const char *const script_remote_hook = (const char[]){
 #embed "Files/remote-hook.sh" suffix(, 0)

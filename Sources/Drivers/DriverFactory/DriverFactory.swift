@@ -4,10 +4,10 @@ import CommandDriver
 import ComposeDriver
 import Domain
 import Driver
+import DumpDriver
 import FileDriver
 import FoundationEssentials
 import HTTP
-import MySQLDriver
 import PostgresDriver
 import RDSDriver
 
@@ -42,8 +42,12 @@ extension BackupDefinition {
         over web: WebClient = WebClient()
     ) -> any BackupDriver {
         let environment: [String: String] = ProcessInfo.processInfo.environment
-        if let driver = FileBackups(self, named: name, protecting: paths, environment: environment) { return driver }
-        if let driver = MySQLBackups(self, named: name, protecting: paths, environment: environment) { return driver }
+        if let driver = FileBackups(self, named: name, protecting: paths, environment: environment, over: web) {
+            return driver
+        }
+        if let driver = DumpBackups(self, named: name, protecting: paths, environment: environment, over: web) {
+            return driver
+        }
         if let driver = ComposeBackups(self, named: name, protecting: paths, environment: environment) { return driver }
         if let command { return CommandBackups(command, named: name, environment: environment) }
         if let rds { return RDSBackups(rds, named: name, over: web) }

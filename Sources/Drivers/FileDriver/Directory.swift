@@ -39,6 +39,22 @@ package struct Directory: Hashable, Sendable, CustomStringConvertible {
     package var parent: Directory { Directory(path: path.pathSegments.dropLast().joined(separator: "/")) }
     package var nearestExisting: Directory { exists || path == "/" ? self : parent.nearestExisting }
 
+    package var isDirectory: Bool { identity != nil }
+
+    /// Of a symbolic link itself.
+    package var attributes: stat? {
+        var status: stat = stat()
+        return lstat(path, &status) == 0 ? status : nil
+    }
+
+    package func appending(_ relative: String) -> Directory { Directory(path: "\(path)/\(relative)") }
+
+    package func entries() throws(PortError) -> [String] {
+        do { return try FileManager.default.contentsOfDirectory(atPath: path).sorted() } catch {
+            throw PortError(.unavailable, "\(path) cannot be listed: \(errorText(errno))")
+        }
+    }
+
     /// Whether the other is this one, or below it.
     package func contains(_ other: Directory) -> Bool { other.path.pathSegments.starts(with: path.pathSegments) }
 

@@ -1,7 +1,9 @@
 import AgentFile
+import BackupStorage
 import Domain
 import Driver
 import Glibc
+import HTTP
 import Host
 import Ports
 import Synchronization
@@ -25,12 +27,19 @@ package final class FileBackups: BackupDriver {
         _ definition: BackupDefinition,
         named name: BackupName,
         protecting protected: [ProtectedPath],
-        environment: [String: String]
+        environment: [String: String],
+        over web: WebClient
     ) {
         guard let files = definition.files else { return nil }
         let ignored = IgnoredPaths(patterns: definition.ignore ?? [])
-        let tar: (any FileArchive)? = files.tar.map {
-            TarArchives(name: name, files: files, tar: $0, decrypt: definition.decrypt?.words, ignored: ignored)
+        let tar: (any FileArchive)? = files.tar?.store.map {
+            let archives = BackupFiles(
+                .tar,
+                in: $0.makeStore(over: web),
+                decrypt: definition.decrypt?.words,
+                named: name
+            )
+            return TarArchives(name: name, files: files, names: files.tar?.names, archives: archives, ignored: ignored)
         }
         var restic: (any FileArchive)? = files.restic.map { ResticRepository(files: files, restic: $0) }
         if let take = definition.take, let repository = files.restic {

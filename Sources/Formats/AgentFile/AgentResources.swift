@@ -2,9 +2,12 @@ import Domain
 
 /// The sections of agent.yaml that give names to what the agent's own steps and checks work on. Reading them needs none of the
 /// files that they name, so operators' commands read them too.
-package struct AgentResources: Sendable, Codable {
+package typealias AgentResources = ResourceSections<BackupDefinition>
+
+/// The same, with the type that reads a set of backups.
+package struct ResourceSections<Backup: Sendable & Codable>: Sendable, Codable {
     package var databases: [DatabaseName: DatabaseDefinition]?
-    package var backups: [BackupName: BackupDefinition]?
+    package var backups: [BackupName: Backup]?
     package var parameters: [ParameterName: ParameterDefinition]?
     package var services: [ServiceName: ServiceDefinition]?
 
@@ -13,8 +16,8 @@ package struct AgentResources: Sendable, Codable {
     private enum CodingKeys: String, CodingKey, CaseIterable { case databases, backups, parameters, services }
 
     /// With a region's own definitions in place of those of the same name.
-    package func overridden(by own: AgentResources?) -> AgentResources {
-        var result = AgentResources()
+    package func overridden(by own: Self?) -> Self {
+        var result = Self()
         result.databases = (databases ?? [:]).merging(own?.databases ?? [:]) { $1 }
         result.backups = (backups ?? [:]).merging(own?.backups ?? [:]) { $1 }
         result.parameters = (parameters ?? [:]).merging(own?.parameters ?? [:]) { $1 }

@@ -3,12 +3,12 @@ import Domain
 import Ports
 
 /// Backups of this region, as agent.yaml defines them. Plans use their name only.
-package struct BackupDefinition: Sendable, Codable {
+package struct BackupDefinition: Sendable, Codable, StoreKeys {
     /// Exactly one of these says where they are kept. Every entry there is one backup.
     package var directory: ConfiguredPath?
-    package var s3: SideBySide<BucketDefinition, AWSServiceDefinition>?
+    package var s3: Bucket?
     package var pgbackrest: PgBackRestDefinition?
-    /// Dumps that Holdfast has taken.
+    /// Backups that Holdfast has taken or, with `names`, the files that another job has saved.
     package var restic: ResticDefinition?
     /// The automated backups of an Amazon RDS instance. They are not files, and need none of the settings below.
     package var rds: RDS?
@@ -25,8 +25,8 @@ package struct BackupDefinition: Sendable, Codable {
     package var member: String?
     /// How to restore PostgreSQL; `nil` if that is not configured.
     package var restore: RestoreDefinition?
-    /// Set if `directory` or `restic` has dumps of MariaDB or MySQL.
-    package var mysql: MySQLDefinition?
+    /// Set if the store has dumps of another database. Only programs that have the drivers read its section.
+    package var engine: (any EngineDefinition)?
     /// Set if `restic` has a whole Docker Compose application.
     package var compose: ComposeDefinition?
     /// Patterns of the tables or directories that a restored copy may lack (glob(7)).
@@ -34,13 +34,22 @@ package struct BackupDefinition: Sendable, Codable {
     /// Set if Holdfast takes these backups itself.
     package var take: TakeDefinition?
 
+    private enum CodingKeys: String, CodingKey {
+        case directory, s3, pgbackrest, restic, rds, files, command, names, log, decrypt, member, restore, compose,
+            ignore, take
+    }
+
+    package typealias Bucket = SideBySide<BucketDefinition, AWSServiceDefinition>
     package typealias RDS = SideBySide<RDSBackupDefinition, AWSServiceDefinition>
 }
 
 extension BackupDefinition {
+    /// The repository with the dumps that Holdfast takes.
+    package var ownRepository: ResticDefinition? { names == nil ? restic : nil }
+
     /// The steps that these settings allow.
     package var actions: [BackupAction] {
-        guard rds != nil || files != nil || command != nil || restore != nil || mysql != nil || compose != nil else {
+        guard rds != nil || files != nil || command != nil || restore != nil || engine != nil || compose != nil else {
             return [.test]
         }
         let switches: Bool = restore.map { $0.replaces != nil } ?? command?.switches ?? true
@@ -55,33 +64,37 @@ extension BackupDefinition {
     /// - Parameter key: where agent.yaml defines it.
     /// - Throws: ``PortError/Code/rejected`` naming the setting to correct.
     package func validate(at key: String) throws(PortError) {
-        let sources: [Any?] = [directory, s3, pgbackrest, restic, rds, files, command]
-        guard sources.count(where: { $0 != nil }) == 1 else {
+        let sources: [Any?] = [pgbackrest, rds, files, command]
+        guard storeCount + sources.count(where: { $0 != nil }) == 1 else {
             throw PortError(.rejected, "\(key): write one of directory, s3, pgbackrest, restic, rds, files or command")
         }
         if files != nil || command != nil, names != nil || log != nil || restore != nil {
             throw PortError(.rejected, "\(key): names, log and restore are for PostgreSQL; remove them")
         }
-        if let mysql {
-            guard directory != nil || restic != nil, log == nil, member == nil, restore == nil else {
-                throw PortError(.rejected, "\(key).mysql needs directory or restic, without log, member and restore")
+        if let engine {
+            let section: String = "\(key).\(type(of: engine).key)"
+            guard storeCount == 1, log == nil, s3?.own.log == nil, member == nil, restore == nil else {
+                throw PortError(.rejected, "\(section) needs directory, s3 or restic, without log, member and restore")
             }
-            try mysql.validate(at: "\(key).mysql")
+            try engine.validate(at: section)
         }
         if let compose {
-            guard restic != nil, mysql == nil, restore == nil else {
-                throw PortError(.rejected, "\(key).compose needs restic, without mysql and restore")
+            guard ownRepository != nil, engine == nil, restore == nil else {
+                throw PortError(.rejected, "\(key).compose needs restic, without names, restore and another database")
             }
             try compose.validate(at: "\(key).compose")
         }
         if pgbackrest != nil, names != nil || log != nil {
             throw PortError(.rejected, "\(key): pgBackRest finds its own backups and WAL; remove names and log")
         }
-        if directory == nil, s3 == nil, member != nil {
-            throw PortError(.rejected, "\(key).member works only with directory or s3; remove it")
+        if store == nil, member != nil {
+            throw PortError(.rejected, "\(key).member works only with directory, s3, or restic and names; remove it")
         }
-        if directory == nil, s3 == nil, files?.tar == nil, decrypt != nil {
-            throw PortError(.rejected, "\(key).decrypt works only with directory, s3 or files.tar; remove it")
+        if store == nil, files?.tar == nil, decrypt != nil {
+            throw PortError(
+                .rejected,
+                "\(key).decrypt works only with directory, s3, files.tar, or restic and names; remove it"
+            )
         }
         if decrypt?.words.isEmpty == true {
             throw PortError(.rejected, "\(key).decrypt is empty: write a command, such as [gpg, --batch, --decrypt]")
@@ -102,20 +115,17 @@ extension BackupDefinition {
             }
             return try rds.own.validate(at: "\(key).rds", rds.shared)
         }
-        guard let s3 else { return }
-        guard log == nil else {
+        guard s3 == nil || log == nil else {
             throw PortError(.rejected, "\(key).log: is a directory; write a prefix in the bucket as s3.log")
         }
-        try s3.shared.validate(at: "\(key).s3")
-        try s3.own.validate(at: "\(key).s3")
     }
 
     private func validateTaking(at key: String) throws(PortError) {
-        try restic?.validate(at: "\(key).restic")
-        if restic != nil, names != nil || log != nil {
+        try validateStore(at: key)
+        if restic != nil, log != nil || names != nil && take != nil {
             throw PortError(.rejected, "\(key): Holdfast finds its own dumps in restic; remove names and log")
         }
-        if restic != nil, compose == nil, mysql == nil, restore?.database == nil {
+        if ownRepository != nil, compose == nil, engine == nil, restore?.database == nil {
             throw PortError(.rejected, "\(key).restore.database is missing: name the database in the dumps")
         }
         if take == nil, pgbackrest?.copies?.isEmpty == false {
@@ -125,7 +135,7 @@ extension BackupDefinition {
         guard restic != nil || files?.restic != nil || pgbackrest != nil else {
             throw PortError(.rejected, "\(key).take works only with restic, files.restic or pgbackrest")
         }
-        if take.every != nil, files == nil, compose == nil, mysql == nil, restore?.replaces == nil {
+        if take.every != nil, files == nil, compose == nil, engine == nil, restore?.replaces == nil {
             throw PortError(.rejected, "\(key).restore.replaces is missing: name the entry under databases to back up")
         }
         if let data = files?.path.path.pathSegments,

@@ -3,9 +3,11 @@ import Ports
 
 /// Backups of a directory of files, as agent.yaml defines them.
 package struct FileBackupDefinition: Sendable, Codable {
-    /// A directory in which each archive is one backup.
-    package struct Tar: Sendable, Codable {
-        package var directory: ConfiguredPath
+    /// A store in which each archive is one backup.
+    package struct Tar: Sendable, Codable, StoreKeys {
+        package var directory: ConfiguredPath?
+        package var s3: BackupDefinition.Bucket?
+        package var restic: ResticDefinition?
         /// Which files count (glob(7)); `nil` for those with the usual suffixes.
         package var names: String?
     }
@@ -28,7 +30,13 @@ package struct FileBackupDefinition: Sendable, Codable {
             throw PortError(.rejected, "\(key).root: write a directory inside the backup, without ..")
         }
         try restic?.validate(at: "\(key).restic")
-        if (tar?.directory.path ?? restic?.repository)?.pathSegments.starts(with: directory) == true {
+        if let tar {
+            guard tar.store != nil, tar.storeCount == 1 else {
+                throw PortError(.rejected, "\(key).tar: write one of directory, s3, or restic with names")
+            }
+            try tar.validateStore(at: "\(key).tar")
+        }
+        if (tar?.directory?.path ?? (tar?.restic ?? restic)?.repository)?.pathSegments.starts(with: directory) == true {
             throw PortError(.rejected, "\(key).path: contains the backups, and a switch would replace them; move them")
         }
     }

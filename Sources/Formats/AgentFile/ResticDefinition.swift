@@ -20,6 +20,9 @@ package struct ResticDefinition: Sendable, Codable {
         case passwordFile = "password_file"
     }
 
+    /// The options that select its snapshots.
+    package var filters: [String] { [host.map { "--host=\($0)" }, tag.map { "--tag=\($0)" }].compactMap(\.self) }
+
     /// `nil` if the repository has another back end.
     package var directory: String? {
         let path: Substring = repository.trimmingPrefix("local:")

@@ -2,6 +2,7 @@ import AgentFile
 import AgentState
 import ConfigurationFile
 import Domain
+import DriverFactory
 import FileDriver
 import FoundationEssentials
 
@@ -9,10 +10,8 @@ extension AgentConfiguration {
     /// The state, the configuration, credentials, backups and databases: what no switch of a directory may replace.
     /// Hooks, parameters and replicated directories belong to the application, and may be restored with it.
     package func protectedPaths(in path: String) -> [ProtectedPath] {
-        guard
-            shared.own.backups?.values.contains(where: { $0.files != nil || $0.mysql != nil || $0.compose != nil })
-                == true
-        else {
+        let backups: [BackupName: BackupDefinition] = shared.own.backups?.mapValues(\.definition) ?? [:]
+        guard backups.values.contains(where: { $0.files != nil || $0.engine != nil || $0.compose != nil }) else {
             return []
         }
         let standalone = StandaloneFiles(beside: path)
@@ -20,7 +19,7 @@ extension AgentConfiguration {
         let settings: PathSettings? = try? JSONDecoder().decode(PathSettings.self, from: JSONEncoder().encode(self))
         var paths: [ProtectedPath] = standalone?.protectedPaths ?? agentPaths(in: path)
         if let program { paths.append(ProtectedPath(program, "Holdfast's program")) }
-        for (name, backup) in (shared.own.backups ?? [:]).sorted(by: { $0.key < $1.key }) {
+        for (name, backup) in backups.sorted(by: { $0.key < $1.key }) {
             guard let files = backup.files else { continue }
             paths.append(ProtectedPath(production: files.path.path, "backups.\(name).files.path"))
         }

@@ -1,3 +1,4 @@
+import DriverFactory
 import Fences
 import Hooks
 import AgentFile
@@ -9,7 +10,7 @@ import LineTransport
 import Ports
 
 /// agent.yaml. Its resources, and what closes fences, stand in parts of their own, which some processes read alone.
-package typealias AgentConfiguration = SideBySide<AgentKeys, SideBySide<AgentResources, FencingConfiguration>>
+package typealias AgentConfiguration = SideBySide<AgentKeys, SideBySide<ConfiguredResources, FencingConfiguration>>
 
 /// What only the agent itself needs of it.
 package struct AgentKeys: Codable {
@@ -53,7 +54,7 @@ extension AgentConfiguration {
     package static var defaultPath: String { "/etc/holdfast/agent.yaml" }
 
     /// That of an embedded agent, which has neither controllers nor fences.
-    package init(_ resources: AgentResources, stateDirectory: String) {
+    package init(_ resources: ConfiguredResources, stateDirectory: String) {
         let directory = ConfiguredPath(stateDirectory)
         let fencing = FencingConfiguration(
             stateDirectory: directory,
@@ -82,7 +83,7 @@ extension AgentConfiguration {
         set { shared.shared = newValue }
     }
 
-    private var resources: AgentResources { shared.own }
+    private var resources: ConfiguredResources { shared.own }
 
     /// Those that it names, and the usual ones beside it.
     package func certificates(beside path: String) -> CertificateFiles {
@@ -185,7 +186,7 @@ extension AgentConfiguration {
 
     package var backupDefinitions: [BackupName: BackupDefinition] {
         get throws(PortError) {
-            var backups = resources.backups ?? [:]
+            var backups = resources.backups?.mapValues(\.definition) ?? [:]
             for (name, backup) in backups.sorted(by: { $0.key < $1.key }) {
                 let key = "backups.\(name)"
                 try require([BackupAction.test.hook(for: name)], at: key)

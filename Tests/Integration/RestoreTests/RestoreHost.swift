@@ -36,7 +36,7 @@ struct RestoreHost {
     }
 
     var definition: BackupDefinition {
-        get throws { try ConfigurationFile.read(BackupDefinition.self, from: scratch.file("main.yaml")) }
+        get throws { try ConfigurationFile.read(ConfiguredBackup.self, from: scratch.file("main.yaml")).definition }
     }
 
     /// The entries beside `data` that restores have made.

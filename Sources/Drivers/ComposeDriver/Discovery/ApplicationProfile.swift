@@ -1,20 +1,19 @@
 import Domain
 import Driver
+import DumpDriver
 import FileDriver
 import Host
 import Ports
 
 extension Manifest {
     /// Counts the files of each store at its `place`. `tables` has the rows of each dumped database, by service.
-    func profile(tables: [String: [[String]]], at place: (Directory) -> Directory) async throws(PortError)
+    func profile(tables: [String: [String: UInt64]], at place: (Directory) -> Directory) async throws(PortError)
         -> DataProfile
     {
         var profile = DataProfile(at: SystemTime().wall, counting: "rows or files", [:])
         profile.dumped = dumps.map(\.service)
         for (service, rows) in tables {
-            for row in rows where row.count == 2 {
-                profile.items["\(service):\(row[0])"] = DataProfile.Item(count: UInt64(row[1]))
-            }
+            for (table, count) in rows { profile.items["\(service):\(table)"] = DataProfile.Item(count: count) }
         }
         let skipped: [String] = (omitted + dumps.map(\.data)).flatMap {
             ["-o", "-path", place($0).path.escapedForGlob]
@@ -36,9 +35,9 @@ extension Manifest {
 
 extension Discovery {
     func profile() async throws(PortError) -> DataProfile {
-        var tables: [String: [[String]]] = [:]
+        var tables: [String: [String: UInt64]] = [:]
         for dump in manifest.dumps {
-            tables[dump.service] = try await dump.engine.ask(["count"], in: container(of: dump), project.docker)
+            tables[dump.service] = try await dump.engine.server(in: container(of: dump), project.docker).count()
         }
         return try await manifest.profile(tables: tables) { $0 }
     }

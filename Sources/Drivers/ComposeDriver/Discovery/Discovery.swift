@@ -1,6 +1,7 @@
 import AgentFile
 import Domain
 import Driver
+import DumpDriver
 import FileDriver
 import Host
 import Ports
@@ -252,9 +253,10 @@ struct Discovery: Sendable {
     /// A copy of a stopped server is always exact, so it is used wherever a dump may not be.
     private mutating func chooseMethod(for service: Deployment.Service) async throws(PortError) {
         guard let container = project.containers(of: service.name).first(where: \.isRunning),
-            let process = container.mainProcess, let kind = Dump.Engine(program: process.program)
+            let process = container.mainProcess, let kind = Dump.Engine(program: process.program),
+            let directory = kind.type.dataDirectory(of: process.server)
         else { return }
-        let inner = Directory(path: process.directory)
+        let inner = Directory(path: directory)
         func refusal(_ path: Directory) -> PortError {
             let remedy: String =
                 "stop it, save that with docker cp, and then mount the copy; recreating the container would delete it"
@@ -278,18 +280,16 @@ struct Discovery: Sendable {
             obstacle = "it shares a namespace of \(owner.service)"
         }
         if obstacle == nil {
-            let rows: [[String]] = (try? await kind.ask(["probe", inner.path], in: container, site.docker)) ?? []
-            obstacle = rows.first { $0[0] == "obstacle" }?.last
-            if obstacle == nil, let status = data.attributes,
-                let settings = rows.first(where: { $0[0] == "settings" })?.dropFirst()
-            {
+            let probe: DumpProbe? = try? await kind.server(in: container, site.docker).probe(data: inner.path)
+            if case .obstacle(let reason)? = probe { obstacle = reason }
+            if case .exact(let settings)? = probe, let status = data.attributes {
                 return manifest.dumps.append(
                     Dump(
                         service: service.name,
                         engine: kind,
                         data: data,
                         owner: "\(status.st_uid):\(status.st_gid)",
-                        settings: Array(settings)
+                        settings: settings
                     )
                 )
             }

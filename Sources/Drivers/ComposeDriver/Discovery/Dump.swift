@@ -1,31 +1,39 @@
-import CDriverScripts
+import BackupStorage
+import DatabaseKinds
 import Domain
 import Driver
+import DumpDriver
 import FileDriver
 import Host
 import Ports
 
 /// A database that is backed up with the dump program of its own image. Backups store it: only add optional fields.
 struct Dump: Codable, Sendable {
-    enum Engine: String, Codable, Sendable {
-        case postgres, mysql
+    /// Stored by its name.
+    struct Engine: Codable, Sendable {
+        let type: any DumpEngine.Type
 
         init?(program: String) {
-            switch program {
-            case "postgres", "postmaster": self = .postgres
-            case "mariadbd", "mysqld": self = .mysql
-            default: return nil
+            guard let type = DatabaseKinds.engines.first(where: { $0.serverPrograms.contains(program) }) else {
+                return nil
             }
+            self.type = type
         }
 
-        /// The arguments of a shell in the container.
-        func script(_ call: [String]) -> [String] {
-            ["-c", String(cString: self == .postgres ? script_compose_postgres : script_compose_mysql), rawValue] + call
+        init(from decoder: any Decoder) throws {
+            let name = try String(from: decoder)
+            guard let type = DatabaseKinds.engines.first(where: { $0.name == name }) else {
+                throw DecodingError.dataCorrupted(
+                    .init(codingPath: decoder.codingPath, debugDescription: "unknown engine")
+                )
+            }
+            self.type = type
         }
 
-        func ask(_ call: [String], in container: Container, _ docker: Docker) async throws(PortError) -> [[String]] {
-            let command: Command = docker.command(["exec", container.id, "sh"] + script(call))
-            return try await BackupTool(command, named: container.service, within: .seconds(100)).rows()
+        func encode(to encoder: any Encoder) throws { try type.name.encode(to: encoder) }
+
+        func server(in container: Container, _ docker: Docker) async throws(PortError) -> any DumpEngine {
+            try await type.init(in: docker.place(container.id, named: container.service))
         }
     }
 
@@ -38,37 +46,41 @@ struct Dump: Codable, Sendable {
     /// What a new server must be initialised with.
     let settings: [String]
 
-    var fileName: String { "\(service).sql" }
+    var fileName: String { "\(service).\(engine.type.dumpSuffix)" }
 
     /// The entries of a data directory that the dump replaces. The others, such as configuration files and
     /// certificates, are backed up as files.
     func replacedEntries(in directory: Directory) throws(PortError) -> [Directory] {
-        try directory.entries().filter { name in
-            switch engine {
-            case .postgres:
-                ["base", "global", "PG_VERSION"].contains(name) || name.hasPrefix("postmaster.")
-                    || name.hasPrefix("pg_") && directory.appending(name).isDirectory
-            case .mysql:
-                ![".cnf", ".pem", ".crt", ".key", ".sql", ".gz", "upgrade_info"].contains(where: name.hasSuffix)
-            }
-        }.map(directory.appending)
+        try directory.entries().map(directory.appending).filter { engine.type.replaces($0) }
     }
 
     /// Loads it into a new directory, with no network and without the image's init scripts.
     ///
     /// - Returns: each table with its number of rows.
     func load(into fresh: Directory, image: String, from backup: StoredBackup, _ docker: Docker, label: String)
-        async throws(PortError) -> [[String]]
+        async throws(PortError) -> [String: UInt64]
     {
         try DurableFile.createDirectory(fresh.path)
         try await BackupTool.run("chown", "--", owner, fresh.path)
         var arguments: [String] = [
-            "run", "--rm", "--interactive", "--network=none", "--no-healthcheck", "--shm-size=1g",
+            "run", "--detach", "--network=none", "--no-healthcheck", "--shm-size=1g",
         ]
         arguments += ["--label=\(label)", "--user=\(owner)", "--security-opt=label=disable"]
         arguments += [#"--mount=type=bind,"source=\#(fresh.path.replacing("\"", with: "\"\""))",target=/holdfast"#]
-        arguments += ["--entrypoint=sh", image] + engine.script(["load", "/holdfast"] + settings)
-        do throws(PortError) { return try await backup.pipe(fileName, into: docker.command(arguments)).rows() } catch {
+        // After a failure, the container is removed with the copy.
+        let id: String = try await docker.run(arguments + ["--entrypoint=sleep", image, "86400"])
+        do throws(PortError) {
+            let dump = try BackupStream(fileName, of: backup.backup, in: backup.restic)
+            let place: Place = docker.place(id, named: service)
+            let counts: [String: UInt64] = try await engine.type.load(
+                dump,
+                into: "/holdfast",
+                settings: settings,
+                in: place
+            )
+            try await docker.run(["rm", "--force", "--volumes", id])
+            return counts
+        } catch {
             throw PortError(
                 error.code,
                 "\(error.message); if the dump is at fault, load it by hand (see restore/compose-backups.md), and add \(service) to compose.cold_copy for future backups"

@@ -1,6 +1,7 @@
 import AgentFile
 import Domain
 import Driver
+import DumpDriver
 import FileDriver
 import Host
 import Ports
@@ -83,7 +84,7 @@ extension Manifest {
     fileprivate func storeItems() async throws(PortError) -> [ComposeSurvey.Item] {
         var items: [ComposeSurvey.Item] = []
         for dump in dumps {
-            let method: String = dump.engine == .postgres ? "PostgreSQL dump" : "MySQL or MariaDB dump"
+            let method: String = "\(dump.engine.type.title) dump"
             items.append(
                 ComposeSurvey.Item("database", dump.service, bytes: await dump.data.usedBytes(), method: method)
             )

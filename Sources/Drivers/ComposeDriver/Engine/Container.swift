@@ -1,4 +1,5 @@
 import Domain
+import DumpDriver
 import FileDriver
 import FoundationEssentials
 import Host
@@ -6,12 +7,13 @@ import Host
 /// A container, as `docker inspect` and its own /proc show it.
 struct Container: Sendable {
     struct Process {
-        /// Its directory in /proc, as this host reaches it.
-        let entry: Directory
-        let program: String
-        /// Its working directory inside the container.
-        let directory: String
+        let server: ServerProcess
         let session: Substring?
+
+        var entry: Directory { server.entry }
+        var program: String { server.program }
+        /// Its working directory inside the container.
+        var directory: String { server.directory }
     }
 
     let json: JSON
@@ -101,17 +103,11 @@ struct Container: Sendable {
     var processes: [Process] {
         let table = Directory(path: "/proc/\(pid)/root/proc")
         return ((try? table.entries()) ?? []).compactMap { Int($0) }.sorted().compactMap { (number: Int) -> Process? in
-            guard let program = TextFile.read("\(table)/\(number)/comm")?.trimmed,
-                !["docker-init", "tini", "dumb-init"].contains(program),
-                let directory = try? FileManager.default.destinationOfSymbolicLink(atPath: "\(table)/\(number)/cwd"),
+            guard let server = ServerProcess(at: table.appending("\(number)")),
+                !["docker-init", "tini", "dumb-init"].contains(server.program),
                 let status = TextFile.read("\(table)/\(number)/stat")?.split(separator: ")").last
             else { return nil }
-            return Process(
-                entry: table.appending("\(number)"),
-                program: program,
-                directory: directory,
-                session: status.split(separator: " ").dropFirst(3).first
-            )
+            return Process(server: server, session: status.split(separator: " ").dropFirst(3).first)
         }
     }
 
@@ -123,7 +119,7 @@ struct Container: Sendable {
     var isStore: Bool {
         guard let program = mainProcess?.program else { return false }
         return Dump.Engine(program: program) != nil
-            || ["redis", "valkey", "mongod", "clickhouse"].contains(where: program.hasPrefix)
+            || ["redis", "valkey", "clickhouse"].contains(where: program.hasPrefix)
     }
 
     /// Where this host reaches a path inside it; `nil` if a symbolic link is on the way, which the host would resolve wrongly.

@@ -1,6 +1,7 @@
 import AgentFile
 import Domain
 import Driver
+import DumpDriver
 import FileDriver
 import FoundationEssentials
 import Glibc
@@ -28,6 +29,10 @@ struct Docker: Sendable {
     }
 
     func command(_ arguments: [String]) -> Command { Command(prefix + ["docker"] + arguments) }
+
+    func place(_ container: String, named service: String) -> Place {
+        Place(named: service, launcher: command(["exec", "--interactive", container]).arguments)
+    }
 
     /// Returns its standard output.
     @discardableResult

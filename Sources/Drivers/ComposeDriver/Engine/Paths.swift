@@ -11,8 +11,6 @@ extension Directory: Codable {
     package init(from decoder: any Decoder) throws { self.init(normalizing: try String(from: decoder)) }
     package func encode(to encoder: any Encoder) throws { try path.encode(to: encoder) }
 
-    func appending(_ relative: String) -> Directory { Directory(path: "\(path)/\(relative)") }
-
     /// Its place if the ancestor `old` were at `new`.
     func moving(_ old: Directory, to new: Directory) -> Directory {
         new.appending(path.pathSegments.dropFirst(old.path.pathSegments.count).joined(separator: "/"))
@@ -20,25 +18,12 @@ extension Directory: Codable {
 
     func isWithin(_ others: [Directory]) -> Bool { others.contains { $0.contains(self) } }
 
-    /// Of a symbolic link itself.
-    var attributes: stat? {
-        var status: stat = stat()
-        return lstat(path, &status) == 0 ? status : nil
-    }
-
-    var isDirectory: Bool { identity != nil }
     var isFile: Bool { attributes.map { $0.st_mode & S_IFMT == S_IFREG } ?? false }
 
     /// Equal for paths between which a rename works: that crosses neither mounts nor Btrfs subvolumes.
     var fileSystem: String {
         let existing: Directory = isFile ? parent : nearestExisting
         return "\(Mount.containing(existing.path)?.point ?? "") \(existing.attributes?.st_dev ?? 0)"
-    }
-
-    func entries() throws(PortError) -> [String] {
-        do { return try FileManager.default.contentsOfDirectory(atPath: path).sorted() } catch {
-            throw PortError(.unavailable, "\(path) cannot be listed: \(errorText(errno))")
-        }
     }
 
     /// Creates it and its missing ancestors, with the owners and modes of the model and its ancestors.

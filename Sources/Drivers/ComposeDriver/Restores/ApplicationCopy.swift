@@ -91,7 +91,7 @@ struct ApplicationCopy: Sendable {
                 record.manifest.deployment.services[index].image = loaded
             }
         }
-        let tables: [String: [[String]]] = try await loadDumps(backup, record)
+        let tables: [String: [String: UInt64]] = try await loadDumps(backup, record)
         if let failure = await extraction { throw failure }
         for dump in manifest.dumps {
             try await dump.merge(
@@ -139,8 +139,10 @@ struct ApplicationCopy: Sendable {
         }
     }
 
-    private func loadDumps(_ backup: StoredBackup, _ record: Record) async throws(PortError) -> [String: [[String]]] {
-        var tables: [String: [[String]]] = [:]
+    private func loadDumps(_ backup: StoredBackup, _ record: Record) async throws(PortError) -> [String: [String:
+        UInt64]]
+    {
+        var tables: [String: [String: UInt64]] = [:]
         for service in record.manifest.deployment.services {
             guard let dump = record.manifest.dumps.first(where: { $0.service == service.name }) else { continue }
             context.print("loading the dump of \(service.name)")

@@ -1,3 +1,4 @@
+import BackupStorage
 import Domain
 import Driver
 import FileDriver
@@ -22,19 +23,15 @@ struct StoredBackup: Sendable {
         return manifest
     }
 
-    func pipe(_ file: String, into program: Command) throws(PortError) -> BackupTool {
-        let (reader, variables): (String, [String: String]) = try restic.reader(of: file, in: backup)
-        let words: [String] = ["bash", "-o", "pipefail", "-c", "\(reader) | \"$@\"", "bash"] + program.arguments
-        return BackupTool(
-            Command(words, environment: variables),
-            named: "loading \(file)",
-            errorCodes: [1: .rejected, 3: .rejected]
-        )
-    }
-
     /// - Returns: its ID, which depends on the engine's image store.
     func loadImage(_ id: String, into docker: Docker) async throws(PortError) -> String {
-        let tool: BackupTool = try pipe(Manifest.fileName(ofImage: id), into: docker.command(["load", "--quiet"]))
+        let file: String = Manifest.fileName(ofImage: id)
+        let tool: BackupTool = try BackupStream(file, of: backup, in: restic)
+            .tool(
+                into: ShellText.line(docker.command(["load", "--quiet"]).arguments),
+                named: "loading \(file)",
+                rejection: .rejected
+            )
         let output = String(decoding: try await tool.output(atMost: 1 << 16), as: UTF8.self)
         // Its exit code is 0 even then.
         if output.contains("Error unpacking") { throw PortError(.rejected, "docker load: \(output.onOneLine)") }

@@ -1,6 +1,7 @@
 import CDriverScripts
 import Domain
 import Driver
+import DumpDriver
 import FileDriver
 import Host
 import Ports
@@ -120,10 +121,17 @@ struct ComposeSource: ResticSource {
     private func save(_ found: Discovery, to writer: ResticWriter) async throws(PortError) -> Manifest {
         var manifest: Manifest = found.manifest
         for dump in manifest.dumps {
-            let command: Command = site.docker.command(
-                ["exec", try found.container(of: dump).id, "sh"] + dump.engine.script(["dump"])
-            )
-            try await writer.save(.output(of: command, named: dump.fileName))
+            let server: any DumpEngine = try await dump.engine.server(in: found.container(of: dump), site.docker)
+            let record: DumpRecord = try await server.dump { program async throws(PortError) in
+                try await writer.save(.output(of: program, named: dump.fileName))
+            }
+            guard record.isConsistent else {
+                let remedy: String = "stop its other clients, or add it to \(site.setting).cold_copy"
+                throw PortError(
+                    .rejected,
+                    "\(dump.service) took writes during its dump, which has no snapshot; \(remedy)"
+                )
+            }
         }
         for (index, snapshot) in manifest.snapshots.enumerated() {
             manifest.snapshots[index].bytes = try await writer.save(part(snapshot, of: found.manifest))

@@ -121,3 +121,8 @@ extension PortError {
         }
     }
 }
+
+extension ShellText {
+    /// A command line.
+    package static func line(_ words: [String]) -> String { words.map(word).joined(separator: " ") }
+}

@@ -63,8 +63,25 @@ package struct Restic: Sendable, CustomStringConvertible {
     package func snapshots<Snapshot: Decodable>(_ filters: [String], within limit: Duration) async throws(PortError)
         -> (found: [Snapshot], isWhole: Bool)
     {
+        try await list(["snapshots", "--json"] + filters, within: limit)
+    }
+
+    /// The newest snapshot could be of a staging host.
+    package static func requireOneHost(among hosts: [String], of subject: String) throws(PortError) {
+        let names: [String] = Set(hosts).sorted()
+        guard names.count > 1 else { return }
+        throw PortError(
+            .rejected,
+            "restic: both \(names[0]) and \(names[1]) have snapshots of \(subject); choose with host or tag"
+        )
+    }
+
+    /// Runs a command that prints one JSON array.
+    package func list<Snapshot: Decodable>(_ arguments: [String], within limit: Duration) async throws(PortError)
+        -> (found: [Snapshot], isWhole: Bool)
+    {
         // Since 0.17, exit code 10 means that there is no repository.
-        let tool = BackupTool(command(["snapshots", "--json"] + filters), within: limit, errorCodes: [10: .damaged])
+        let tool = BackupTool(command(arguments), within: limit, errorCodes: [10: .damaged])
             .limitingResticRetries
         // Warnings may surround the one line of JSON.
         let lines: [ArraySlice<UInt8>] = try await tool.output(atMost: Self.maxListSize).split(
@@ -130,7 +147,7 @@ package struct Restic: Sendable, CustomStringConvertible {
 extension BackupTool {
     /// Since 0.17, restic retries a request for 15 minutes, doubling its pause each time, and no option limits that.
     /// This ends it after about a minute, or after some seconds if it cannot even open the repository.
-    var limitingResticRetries: BackupTool {
+    package var limitingResticRetries: BackupTool {
         var tool: BackupTool = self
         tool.isHopeless = { (line: String) -> Bool in
             guard line.contains(") returned error, retrying after "),

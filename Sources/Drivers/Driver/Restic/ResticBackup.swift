@@ -180,6 +180,6 @@ extension Restic {
         }
         // This host's cache would hide damaged metadata.
         let words: [String] = command(["dump", "--no-cache", part.id, "/\(file)"]).arguments
-        return (words.map(ShellText.word).joined(separator: " "), command([]).environment)
+        return (ShellText.line(words), command([]).environment)
     }
 }

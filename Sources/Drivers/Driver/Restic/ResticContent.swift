@@ -144,7 +144,7 @@ extension Restic {
             let stages: [[String]] = [
                 source + program.arguments, command.arguments + ["--stdin", "--stdin-filename=/\(file)"],
             ]
-            let pipeline: String = stages.map { $0.map(ShellText.word).joined(separator: " ") }.joined(separator: " | ")
+            let pipeline: String = stages.map { ShellText.line($0) }.joined(separator: " | ")
             command.arguments = ["bash", "-o", "pipefail", "-c", pipeline]
             command.environment.merge(program.environment) { own, _ in own }
         }

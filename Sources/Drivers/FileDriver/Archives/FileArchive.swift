@@ -1,7 +1,5 @@
-import CDriverScripts
 import Domain
 import Driver
-import Host
 import Ports
 
 /// A tool that keeps backups of a directory. It throws as ``BackupDriver`` does.
@@ -38,51 +36,4 @@ extension UInt64 {
     mutating func add(_ size: UInt64) { self = Swift.min(self + Swift.min(size, Self.maxSize), Self.maxSize) }
 
     private static let maxSize: UInt64 = 1 << 60
-}
-
-/// A regular file below a directory of backups.
-package struct StoredFile: Sendable {
-    /// Relative to that directory.
-    package let path: String
-    package let created: Timestamp?
-    package let modified: Timestamp
-    package let bytes: UInt64
-
-    /// Lists in another process, because a network file system may hang. `pruned` is an expression of find(1).
-    package static func list(
-        in directory: String,
-        pruning pruned: [String] = ["-false"],
-        within limit: Duration,
-        where isIncluded: @escaping @Sendable (String) -> Bool = { _ in true }
-    ) async throws(PortError) -> [StoredFile] {
-        let script = String(cString: script_list_files)
-        let tool = BackupTool(
-            Command(["sh", "-c", script, "sh", directory, "\(maxDepth)"] + pruned, environment: ["LC_ALL": "C"]),
-            named: "\(directory) cannot be read",
-            within: limit,
-            errorCodes: [65: .damaged]
-        )
-        let files: [StoredFile] = try await tool.reduce(into: []) { files, line in
-            guard let file = StoredFile(line) else { return false }
-            if files.count <= BackupFacts.maxListed, isIncluded(file.path) { files.append(file) }
-            return true
-        }
-        guard files.count <= BackupFacts.maxListed else {
-            throw PortError(.rejected, "\(directory) has more than \(BackupFacts.maxListed) archives; delete old ones")
-        }
-        return files
-    }
-
-    private init?(_ line: String) {
-        let fields: [String] = line.fields(separatedBy: " ", maxSplits: 3)
-        let numbers: [Int64] = fields.prefix(3).compactMap { Int64($0.filter { $0 != "." }) }
-        guard fields.count == 4, numbers.count == 3 else { return nil }
-        path = fields[3].dropFirstScalars(2)
-        created = numbers[0] > 0 ? Timestamp(milliseconds: numbers[0]) : nil
-        modified = Timestamp(milliseconds: numbers[1])
-        bytes = UInt64(clamping: numbers[2])
-    }
-
-    /// Enough for `daily/2026/11/23/0815/uploads.tar`.
-    private static let maxDepth: Int = 6
 }

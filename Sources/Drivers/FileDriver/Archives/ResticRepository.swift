@@ -1,4 +1,5 @@
 import AgentFile
+import BackupStorage
 import Domain
 import Driver
 import Host
@@ -49,27 +50,21 @@ struct ResticRepository: FileArchive {
     private func fileTimes(until deadline: Instant) async -> [String: Timestamp] {
         let rest: Duration = max(deadline - SystemTime().instant, .zero)
         guard let directory = restic.directory,
-            let found = try? await StoredFile.list(in: "\(directory)/snapshots", within: rest)
+            let found = try? await DirectoryStore("\(directory)/snapshots").list(
+                StoreFilter { _ in true },
+                within: rest
+            )
         else {
             return [:]
         }
-        return found.reduce(into: [:]) { $0[$1.path] = $1.modified }
+        return found.reduce(into: [:]) { $0[$1.name] = $1.modified }
     }
 
     private func snapshots(within limit: Duration) async throws(PortError) -> [ResticSnapshot] {
-        let filters: [String] = [restic.host.map { "--host=\($0)" }, restic.tag.map { "--tag=\($0)" }].compactMap { $0 }
-        let snapshots: [ResticSnapshot] = try await Restic(restic).snapshots(filters, within: limit).found
+        let snapshots: [ResticSnapshot] = try await Restic(restic).snapshots(restic.filters, within: limit).found
         let isOrphan: ([String]) -> Bool = ResticBackup.orphanTest(among: snapshots.compactMap(\.tags))
         let own: [ResticSnapshot] = snapshots.filter { hasDirectory($0) && !isOrphan($0.tags ?? []) }
-        let hosts: [String] = Set(own.compactMap(\.hostname)).sorted()
-        // The newest snapshot could be of a staging host.
-        guard hosts.count < 2 || !filters.isEmpty else {
-            let names: String = hosts.prefix(2).joined(separator: " and ")
-            throw PortError(
-                .rejected,
-                "restic: both \(names) have snapshots of this directory; choose with host or tag"
-            )
-        }
+        if restic.filters.isEmpty { try Restic.requireOneHost(among: own.compactMap(\.hostname), of: "this directory") }
         return own
     }
 

@@ -1,49 +1,41 @@
 import AgentFile
+import BackupStorage
 import Domain
 import Driver
-import Glibc
 import Host
 import Ports
 import Synchronization
 
-/// A directory of tar archives, which may be compressed and encrypted.
+/// Tar archives in any store.
 struct TarArchives: FileArchive {
     let name: BackupName
     let files: FileBackupDefinition
-    let tar: FileBackupDefinition.Tar
-    let decrypt: [String]?
+    /// Which files count; `nil` for those with the usual suffixes.
+    let names: String?
+    let archives: BackupFiles
     let ignored: IgnoredPaths
 
     func defect(in environment: [String: String]) -> String? {
-        Command(["tar"]).defect(in: environment)
-            ?? decrypt.flatMap { Command($0).defect(in: environment) }.map { "decrypt: \($0)" }
+        Command(["tar"]).defect(in: environment) ?? archives.defect(in: environment)
     }
 
-    var location: BackupListing.Location? { BackupListing.Location(of: tar.directory.path, seenFrom: files.path.path) }
+    var location: BackupListing.Location? { archives.store.location(seenFrom: files.path.path) }
 
     // MARK: Listing
 
     func list(_ request: ListingRequest) async throws(PortError) -> BackupListing {
-        let found: [StoredFile] = try await find(within: request.limit)
-        let paths: Set<String> = Set(found.map(\.path))
-        // Beside a readable archive, these are its signature or its copy for another site.
-        let archives: [StoredFile] = found.filter { file in
-            !ArchiveName.encrypted.contains { file.path.hasSuffix(".\($0)") && paths.contains(file.path.stem) }
-        }
-        let patterns: [String: Int] = archives.reduce(into: [:]) { $0[$1.path.withoutDigits, default: 0] += 1 }
+        let found: [BackupFacts] = try await find(within: request.limit)
+        let patterns: [String: Int] = found.reduce(into: [:]) { $0[$1.name.withoutDigits, default: 0] += 1 }
         let now: Timestamp = SystemTime().wall
         let quiet: Duration = request.isForCheck ? BackupFacts.settling : Self.quietBeforeRestore
         var listing = BackupListing(
-            archives.map { file in
-                var backup = BackupFacts(
-                    file: file.path,
-                    created: file.created,
-                    modified: file.modified,
-                    bytes: file.bytes
-                )
-                if patterns[file.path.withoutDigits] == 1 { backup.details[Self.strayKey] = "" }
-                if file.bytes > Self.maxSizeReadAtOnce, file.modified.isWithin(quiet, of: now) {
-                    backup.condition = .unfinished("it may still be growing", settles: file.modified + quiet)
+            found.map { listed in
+                var backup: BackupFacts = listed
+                if patterns[backup.name.withoutDigits] == 1 { backup.details[Self.strayKey] = "" }
+                if backup.size ?? 0 > Self.maxSizeReadAtOnce, let modified = backup.file?.written.upperBound,
+                    modified.isWithin(quiet, of: now)
+                {
+                    backup.condition = .unfinished("it may still be growing", settles: modified + quiet)
                 }
                 return backup
             }
@@ -51,65 +43,48 @@ struct TarArchives: FileArchive {
         listing.subject = files.path.path.pathSegments.last.map { String($0) }
         listing.filterSetting = namesSetting
         listing.absence +=
-            ": no tar archive in \(tar.directory) matches \(tar.names ?? "*.tar*") (\(namesSetting)); files in other formats are ignored"
+            ": no tar archive in \(archives.store) matches \(names ?? "*.tar*") (\(namesSetting)); files in other formats are ignored"
         return listing
     }
 
     /// Subdirectories without a date often belong to other jobs, so they are the last resort.
-    private func find(within limit: Duration) async throws(PortError) -> [StoredFile] {
+    private func find(within limit: Duration) async throws(PortError) -> [BackupFacts] {
         let deadline: Instant = SystemTime().instant + limit
+        var filter = StoreFilter { path in
+            let name = ArchiveName(path)
+            return names.map { !name.isOther && path.matchesFilePattern($0) } ?? name.isTar
+        }
         // Production and its copies may be below the directory, and their archives are users' data.
-        let (top, data): ([Substring], [Substring]) = (tar.directory.path.pathSegments, files.path.path.pathSegments)
-        let below: String = "./" + data.dropFirst(top.count).joined(separator: "/").escapedForGlob
-        let own: [String] = ["-name", "*.*-*@*"] + (data.starts(with: top) ? ["-o", "-path", below] : [])
-        let undated: [String] = ["-o"] + Self.datedDirectories.flatMap { ["!", "-ipath", $0] }
-        func candidates(pruning pruned: [String]) async throws(PortError) -> [StoredFile] {
-            let rest: Duration = max(deadline - SystemTime().instant, .zero)
-            return try await StoredFile.list(in: tar.directory.path, pruning: pruned, within: rest) { isCandidate($0) }
+        filter.skippedFolders = ["*/*.*-*@*"]
+        let (top, data): ([Substring], [Substring]) = (archives.store.prefix.pathSegments, files.path.path.pathSegments)
+        if archives.store.isLocal, data.starts(with: top) {
+            filter.skippedFolders.append("./" + data.dropFirst(top.count).joined(separator: "/").escapedForGlob)
         }
-        let usual: [StoredFile] = tar.names?.contains("/") == true ? [] : try await candidates(pruning: own + undated)
-        return usual.isEmpty ? try await candidates(pruning: own) : usual
-    }
-
-    private func isCandidate(_ path: String) -> Bool {
-        let segments: [Substring] = path.pathSegments
-        if segments.contains(where: { BackupDefinition.unfinishedSuffixes.contains(where: $0.hasSuffix) }) {
-            return false
-        }
-        guard let pattern = tar.names else { return ArchiveName(path).isTar }
-        let base: String = segments.last.map { String($0) } ?? path
-        return !ArchiveName(path).isSidecar && (fnmatch(pattern, path, 0) == 0 || fnmatch(pattern, base, 0) == 0)
+        var dated: StoreFilter = filter
+        dated.onlyFolders = Self.datedDirectories
+        let usual: [BackupFacts] = names?.contains("/") == true ? [] : try await archives.list(dated, within: limit)
+        guard usual.isEmpty else { return usual }
+        return try await archives.list(filter, within: max(deadline - SystemTime().instant, .zero))
     }
 
     // MARK: Reading
 
-    /// A young file counts as soon as its content proves that it is complete.
     func inspect(_ backup: BackupFacts, checksRepository _: Bool) async throws(PortError) -> BackupFacts {
-        let modified: Timestamp = backup.file?.written.upperBound ?? backup.point.time
-        let settles: Timestamp = modified + BackupFacts.settling
-        let isYoung: Bool = modified.isWithin(BackupFacts.settling, of: SystemTime().wall)
-        do throws(PortError) {
-            return try await read(backup, mustBeTar: isYoung || ArchiveName(backup.name).isTar)
-        } catch {
-            guard isYoung, error.code != .rejected else {
-                throw error.code == .damaged ? error : PortError(error.code, "\(backup.name): \(error.message)")
-            }
-            var facts: BackupFacts = backup
-            facts.condition = .unfinished("it may still be growing (\(error.message))", settles: settles)
-            return facts
+        try await archives.inspect(backup) { isYoung async throws(PortError) in
+            try await read(backup, mustBeTar: isYoung || ArchiveName(backup.name).isTar)
         }
     }
 
     private func read(_ backup: BackupFacts, mustBeTar: Bool) async throws(PortError) -> BackupFacts {
         var facts: BackupFacts = backup
-        guard let stream = try await stream(of: backup) else {
+        guard let archive = try await archives.decode(backup) else {
             if mustBeTar { throw PortError(.damaged, Self.notTar) }
             facts.condition = .unrecognized(Self.notTar)
             return facts
         }
         let expected: String = files.root ?? files.path.path
         let empty = TarListing(expected: expected.pathSegments, isDetected: files.root == nil, ignored: ignored)
-        let listing: TarListing = try await members(of: stream, into: empty)
+        let listing: TarListing = try await members(of: archive, into: empty)
         guard !listing.isLaterVolume else {
             throw PortError(.damaged, "it is one volume of several (tar -M); write each backup to one file")
         }
@@ -137,22 +112,25 @@ struct TarArchives: FileArchive {
         return facts
     }
 
-    private func members(of stream: TarStream, into empty: TarListing) async throws(PortError) -> TarListing {
+    private func members(of archive: DecodedFile, into empty: TarListing) async throws(PortError) -> TarListing {
         let listing: Mutex<TarListing> = Mutex(empty)
-        let tool: BackupTool = stream.tool(TarListing.options + ["--ignore-zeros"], failure: .damaged)
         do throws(PortError) {
-            try await tool.reduce(into: ()) { _, line in listing.withLock { $0.read(line) } }
+            try await archive.runTar(TarListing.options + ["--ignore-zeros"], rejection: .damaged, into: ()) {
+                _,
+                line in
+                listing.withLock { $0.read(line) }
+            }
             return listing.withLock { $0 }
         } catch {
             guard error.code == .damaged, listing.withLock({ $0.hasEnd && !$0.isConcatenated }) else { throw error }
         }
         // What follows the end may be no archive, but the job's log or a signature.
-        return try await stream.tool(TarListing.options, failure: .damaged).reduce(into: empty) { $0.read($1) }
+        return try await archive.runTar(TarListing.options, rejection: .damaged, into: empty) { $0.read($1) }
     }
 
     /// Extracts everything, because hard links may lead out of the root.
     func extract(_ request: RestoreRequest, into directory: Directory, _ context: StepContext) async throws(PortError) {
-        guard let stream = try await stream(of: request.backup) else { throw PortError(.rejected, Self.notTar) }
+        guard let archive = try await archives.decode(request.backup) else { throw PortError(.rejected, Self.notTar) }
         if let root = request.backup.root, root.path != "/", request.backup.hasImplicitRoot {
             let top = Directory(path: directory.path + root.path)
             try await BackupTool.run("mkdir", "-p", "--", top.parent.path)
@@ -164,7 +142,7 @@ struct TarArchives: FileArchive {
         ]
         if request.backup.details[Self.concatenatedKey] != nil { options.append("--ignore-zeros") }
         // tar succeeds although it could not set an ACL or an extended attribute.
-        let warnings: [String] = try await stream.tool(options, failure: .rejected).reduce(into: [String]()) {
+        let warnings: [String] = try await archive.runTar(options, rejection: .rejected, into: [String]()) {
             found,
             line in
             if found.count < Self.maxWarnings, line.split(separator: " ").contains("Cannot") { found.append(line) }
@@ -174,10 +152,6 @@ struct TarArchives: FileArchive {
         for warning in warnings {
             context.report(RecoveryFinding(.attributesLost, name.rawValue, warning, remedy: remedy))
         }
-    }
-
-    private func stream(of backup: BackupFacts) async throws(PortError) -> TarStream? {
-        try await TarStream.open("\(tar.directory)/\(backup.name)", decrypt: decrypt, of: name)
     }
 
     private var namesSetting: String { "backups.\(name).files.tar.names" }
@@ -195,36 +169,6 @@ struct TarArchives: FileArchive {
     private static let quietBeforeRestore: Duration = .seconds(2)
 }
 
-/// What the suffixes of a file say.
-private struct ArchiveName {
-    /// The last suffix before those of compressions and encryptions.
-    private let suffix: String
-
-    init(_ path: String) {
-        suffix = path.lowercased().fields(separatedBy: ".").dropFirst().last { !Self.encoded.contains($0) } ?? ""
-    }
-
-    var isTar: Bool { Self.archives.contains(suffix) }
-    /// What backup jobs write beside their archives.
-    var isSidecar: Bool { Self.sidecars.contains(suffix) || suffix.hasPrefix("sha") || suffix.hasPrefix("md5") }
-
-    static let encrypted: Set<String> = ["gpg", "pgp", "asc", "age", "enc"]
-    private static let encoded: Set<String> = encrypted.union([
-        "gz", "gzip", "z", "bz2", "xz", "lzma", "zst", "zstd", "lz4", "lz", "lzo",
-    ])
-    private static let archives: Set<String> = ["tar", "tgz", "tbz", "tbz2", "txz", "tzst"]
-    private static let sidecars: Set<String> = [
-        "sum", "checksum", "sig", "minisig", "par2", "log", "err", "txt", "json", "list", "lst", "index", "manifest",
-        "snar", "lock", "done", "ok", "sql", "dump",
-    ]
-}
-
-extension Timestamp {
-    /// In both directions, because the storage has a clock of its own.
-    fileprivate func isWithin(_ limit: Duration, of now: Timestamp) -> Bool { max(self - now, now - self) < limit }
-}
-
 extension String {
-    fileprivate var stem: String { String(self[..<(lastIndex(of: ".") ?? endIndex)]) }
     fileprivate var withoutDigits: String { String(decoding: utf8.filter { $0 < 0x30 || $0 > 0x39 }, as: UTF8.self) }
 }

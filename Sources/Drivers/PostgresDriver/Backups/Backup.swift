@@ -1,3 +1,4 @@
+import BackupStorage
 import Domain
 import Driver
 import Host
@@ -75,7 +76,7 @@ struct Backup: Hashable, Sendable {
 
     private static func tarPart(of file: String) -> String? {
         let words: [Substring] = file.split(separator: ".")
-        guard words.count > 1, words[1] == "tar", !BackupLayout.isSidecar(file) else { return nil }
+        guard words.count > 1, words[1] == "tar", !file.isSidecar else { return nil }
         return ["base", "pg_wal"].contains(words[0]) || UInt32(words[0]) != nil ? String(words[0]) : nil
     }
 

@@ -1,4 +1,5 @@
 import AgentFile
+import BackupStorage
 import Glibc
 
 /// Which paths in a directory or bucket may be backups. Their content decides the rest.
@@ -18,7 +19,7 @@ struct BackupLayout: Sendable {
     /// Whether they are only the data files of a dump in the directory format, such as `3345.dat.gz`.
     static func areDumpData(_ entries: some Collection<String>) -> Bool {
         var hasTable: Bool = false
-        for entry in entries where isVisible(entry) && !isSidecar(entry) && !entry.hasPrefix("blob") {
+        for entry in entries where entry.isVisibleBackup && !entry.isSidecar && !entry.hasPrefix("blob") {
             let words: [Substring] = entry.split(separator: ".")
             guard words.count > 1, words[1] == "dat", !entry.hasPrefix("0"), let id = Int(words[0]) else {
                 return false
@@ -32,30 +33,27 @@ struct BackupLayout: Sendable {
     func enters(_ path: String) -> Bool {
         guard isNested else { return matches(path) }
         let parts: [Substring] = path.split(separator: "/")
-        return parts.count <= Self.maxDepth && !Self.isDated(parts.dropLast(3).joined()) && Self.isVisible(path)
+        return parts.count <= Self.maxDepth && !Self.isDated(parts.dropLast(3).joined()) && path.isVisibleBackup
     }
 
     /// The pattern may match the whole path, or one part of it.
     func matches(_ path: String) -> Bool {
-        guard let names else { return Self.isVisible(path) }
+        guard let names else { return path.isVisibleBackup }
         let texts: [String] = [path] + path.split(separator: "/").map(String.init)
-        return Self.isVisible(path) && texts.contains { fnmatch(names, $0, 0) == 0 }
+        return path.isVisibleBackup && texts.contains { fnmatch(names, $0, 0) == 0 }
     }
 
     func admits(file path: String) -> Bool {
         guard matches(path) else { return false }
-        let suffix: String = Self.suffix(of: path)
+        let suffix: String = path.fileSuffix
         if names?.lowercased().hasSuffix(suffix) == true { return true }
-        guard !Self.isSidecar(path) else { return false }
+        guard !path.isSidecar else { return false }
         let folders: [Substring] = path.split(separator: "/").dropLast()
         guard let parent = folders.last, !Self.hasBackupSuffix(path) else { return true }
         return (folders.count == 1 || parent.contains(where: \.isNumber)) && !WALArchive.isSegment(path.lastPathPart)
     }
 
-    /// Whether it is a checksum, signature, log or marker.
-    static func isSidecar(_ path: String) -> Bool { sidecars.contains(suffix(of: path)) }
-
-    static func hasBackupSuffix(_ path: String) -> Bool { backupSuffixes.contains(suffix(of: path)) }
+    static func hasBackupSuffix(_ path: String) -> Bool { backupSuffixes.contains(path.fileSuffix) }
 
     /// Whether it has the digits of a whole date.
     static func isDated(_ path: String) -> Bool { path.utf8.count { (0x30...0x39).contains($0) } >= 8 }
@@ -65,36 +63,14 @@ struct BackupLayout: Sendable {
         path.split(separator: ".").filter { !backupSuffixes.contains(String($0)) }.flatMap(\.utf8).filter { $0 > 0x39 }
     }
 
-    /// Whether it is neither hidden nor marked as unfinished.
-    static func isVisible(_ path: String) -> Bool {
-        let name: String = path.lastPathPart
-        return !name.isEmpty && !name.hasPrefix(".") && name != "lost+found"
-            && !BackupDefinition.unfinishedSuffixes.contains(where: name.hasSuffix)
-    }
-
-    /// The whole name, if it has no dot.
-    private static func suffix(of path: String) -> String {
-        path.lastPathPart.split(separator: ".").last?.lowercased() ?? ""
-    }
-
     static let dumpSuffixes: [String] = [
         "sql", "psql", "pgsql", "dump", "dmp", "pgdump", "pg_dump", "pgc", "custom", "backup", "bak",
     ]
     private static let backupSuffixes: Set<String> = Set(dumpSuffixes).union([
         "tar", "tgz", "zip", "gz", "gzip", "zst", "zstd", "lz4", "xz", "bz2", "lzo", "lz", "gpg", "pgp", "age", "enc",
     ])
-    private static let sidecars: Set<String> = Set(
-        ["md5", "sha1", "sha256", "sha512", "b2"].flatMap { [$0, "\($0)sum", "\($0)sums"] }
-    ).union(["sum", "checksum", "checksums", "sig", "log", "err", "lock", "pid", "ok", "done"])
     /// pg_dump numbers the built-in objects first. Other numbers may be the counters, times or dates of whole dumps.
     private static let tableDataIDs: Range<Int> = 2400..<100_000
     /// Such as HOST/DATABASE/YEAR/MONTH/DAY/TIME/BACKUP.
     private static let maxDepth: Int = 7
-}
-
-extension String {
-    /// What follows its last slash.
-    var lastPathPart: String {
-        utf8.lastIndex(of: UInt8(ascii: "/")).map { String(decoding: utf8[$0...].dropFirst(), as: UTF8.self) } ?? self
-    }
 }

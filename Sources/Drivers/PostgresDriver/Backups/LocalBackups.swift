@@ -1,3 +1,4 @@
+import BackupStorage
 import Driver
 import CLinux
 import Domain
@@ -8,7 +9,7 @@ import Ports
 import Synchronization
 
 /// Backups in a directory of this host. It remembers those that no longer change.
-final class LocalBackups: BackupStore {
+final class LocalBackups: BackupScanner {
     private struct Memory {
         var known = BackupDirectory.Known()
         /// Since when a scan has been waiting for the disk. A second one would only wait too.
@@ -20,9 +21,8 @@ final class LocalBackups: BackupStore {
 
     init(_ directory: BackupDirectory) { self.directory = directory }
 
-    var description: String { directory.directory }
-    var prefix: String { directory.path(of: "") }
-    var isLocal: Bool { true }
+    var store: any BackupStore { disk }
+    private var disk: DirectoryStore { DirectoryStore(directory.directory) }
 
     /// It returns in time even where the disk does not answer.
     func scan(at now: Timestamp, within limit: Duration) async throws(BackupFault) -> StoreListing {
@@ -41,11 +41,11 @@ final class LocalBackups: BackupStore {
             before = claim()
         }
         let silence = BackupFault(
-            message: "\(description) has not answered since \(before.waitingSince ?? now)",
+            message: "\(disk) has not answered since \(before.waitingSince ?? now)",
             isOurs: false
         )
         guard before.waitingSince == nil else { throw silence }
-        return try await reading(until: deadline, or: silence) { [self, before] () throws(BackupFault) in
+        return try await disk.reading(until: deadline, or: silence) { [self, before] () throws(BackupFault) in
             var known = before.known
             defer { memory.withLock { $0 = Memory(known: known) } }
             return try directory.scan(at: now, &known)
@@ -54,37 +54,11 @@ final class LocalBackups: BackupStore {
 
     func files(of backup: Backup, until deadline: Instant) async throws(BackupFault) -> [String: StoredFile] {
         let path = directory.path(of: backup.name)
-        return try await reading(until: deadline) { () throws(BackupFault) in
+        return try await disk.reading(until: deadline) { () throws(BackupFault) in
             try BackupDirectory.names(in: path).reduce(into: [String: StoredFile]()) {
                 $0[$1] = StoredFile(at: "\(path)/\($1)", named: "\(backup.name)/\($1)")
             }
         }
-    }
-
-    func read(_ path: String, _ range: Range<Int64>, until deadline: Instant) async throws(BackupFault) -> [UInt8] {
-        try await reading(until: deadline) { () throws(BackupFault) in
-            guard let file = OpenFile(at: path), let bytes = file.bytes(at: Int(range.lowerBound), atMost: range.count)
-            else {
-                throw BackupFault(message: "\(path) cannot be read: \(errorText(errno))", isOurs: errno == EACCES)
-            }
-            return bytes
-        }
-    }
-
-    private func reading<Value: Sendable>(
-        until deadline: Instant,
-        or silence: BackupFault? = nil,
-        _ work: @escaping @Sendable () throws(BackupFault) -> Value
-    ) async throws(BackupFault) -> Value {
-        let answer = OneShot<Result<Value, BackupFault>>()
-        DedicatedThread.start { answer.fulfil(Result(catching: work)) }
-        let fault: BackupFault = silence ?? BackupFault(message: "\(description) does not answer", isOurs: false)
-        // Cancelled when there is an answer.
-        async let _: Void = {
-            try? await Task.sleep(for: deadline - SystemTime().instant)
-            answer.fulfil(.failure(fault))
-        }()
-        return try await answer.value.get()
     }
 
     func fetch(_ backup: Backup, wal _: [StoredFile], into _: CopyDirectory) async throws(PortError) -> ReadableBackup {

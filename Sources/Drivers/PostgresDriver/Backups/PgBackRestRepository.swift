@@ -1,4 +1,5 @@
 import AgentFile
+import BackupStorage
 import Domain
 import Driver
 import FoundationEssentials
@@ -43,7 +44,7 @@ struct PgBackRestRepository: BackupSource {
             "\(copy.data)/postgresql.auto.conf",
         ])
         let fetch: [String] = program + paths + ["--no-archive-async", "archive-get"]
-        return fetch.map(ShellText.word).joined(separator: " ") + #" "$1" "$2""#
+        return ShellText.line(fetch) + #" "$1" "$2""#
     }
 
     /// Its backups in the order of their labels, which is how pgBackRest counts them.
@@ -228,19 +229,6 @@ struct PgBackRestRepository: BackupSource {
     static let recovery: [String] = ["--type=default", "--target-timeline=current"]
     /// The list of about 500,000 segments.
     private static let maxOutput: Int = 64 << 20
-}
-
-extension Command {
-    /// How it ends, and the beginning of its output, unchanged.
-    func output(atMost count: Int, until deadline: Instant) async -> (CommandEnd, [UInt8]) {
-        let bytes = Mutex<[UInt8]>([])
-        let limit = max(deadline - SystemTime().instant, .zero)
-        let limits = CommandLimits(timeout: limit, starting: min(limit, CommandLimits.slowStartTimeout))
-        let end = await CommandRun(self, limits: limits).run(output: { piece in
-            bytes.withLock { $0 += piece.prefix(count - $0.count) }
-        })
-        return (end, bytes.withLock { $0 })
-    }
 }
 
 /// An entry of `pgbackrest repo-ls`; a directory has no time.

@@ -1,4 +1,5 @@
 import AgentFile
+import BackupStorage
 import ConfigurationFile
 import Domain
 import Driver
@@ -36,16 +37,14 @@ package struct PostgresBackups: BackupDriver {
         self.definition = definition.restore
         (self.name, self.replaced, self.environment) = (name, replaced, environment)
         take = definition.take
-        if let repository = definition.restic {
-            source = TakenDumps(name: name, restic: Restic(repository))
-            return
-        }
         if let repository = definition.pgbackrest {
             let user: String = definition.restore?.owner ?? "postgres"
             source = PgBackRestRepository(definition: repository, user: user, number: repository.repository)
-            return
+        } else if let repository = definition.ownRepository {
+            source = TakenDumps(name: name, restic: Restic(repository))
+        } else {
+            source = StoredBackups(definition, in: definition.store ?? .directory(""), named: name, over: web)
         }
-        source = StoredBackups(definition, named: name, over: web)
     }
 
     package var taker: (any BackupTaker)? {
@@ -99,11 +98,9 @@ package struct PostgresBackups: BackupDriver {
             }
             listing.absence = "there is no complete backup in \(source.description)\(cause ?? "")"
         } else if !stored.store.isLocal {
-            listing.location = .remote
+            listing.location = await DedicatedThread.run { stored.store.location(seenFrom: "/") }
         } else if let data = replaced?.definition.server?.data.path, await live != nil {
-            listing.location = await DedicatedThread.run {
-                BackupListing.Location(of: stored.store.prefix, seenFrom: data)
-            }
+            listing.location = await DedicatedThread.run { stored.store.location(seenFrom: data) }
         }
         return listing
     }
@@ -129,7 +126,7 @@ package struct PostgresBackups: BackupDriver {
     /// Whether restores start from dumps, by the listing alone; `nil` if it is empty, mixed or unavailable.
     func hasDumps(within limit: Duration) async -> Bool? {
         guard let stored else { return source is TakenDumps }
-        let listed: [Backup] = (try? await stored.store.scan(at: clock.wall, within: limit))?.backups ?? []
+        let listed: [Backup] = (try? await stored.scanner.scan(at: clock.wall, within: limit))?.backups ?? []
         let complete: [Backup] = listed.filter { $0.condition == .unread }
         guard let newest = complete.max() else { return nil }
         return newest.log != nil ? false : complete.contains { $0.log != nil } ? nil : true

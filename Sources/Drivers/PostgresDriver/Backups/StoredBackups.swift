@@ -1,4 +1,5 @@
 import AgentFile
+import BackupStorage
 import ConfigurationFile
 import Domain
 import Driver
@@ -6,21 +7,22 @@ import HTTP
 import Host
 import Ports
 
-/// Backups that are plain files, in a directory or a bucket.
+/// Backups that are plain files, in any store.
 struct StoredBackups: BackupSource {
-    let store: any BackupStore
+    let scanner: any BackupScanner
     let definition: BackupDefinition
     let name: BackupName
     private let contents: ContentCache
     private let walReader = WALReader()
     private let clock = SystemTime()
 
-    init(_ definition: BackupDefinition, named name: BackupName, over web: WebClient) {
-        store = definition.makeStore(over: web)
-        contents = ContentCache(definition)
+    init(_ definition: BackupDefinition, in store: StoreDefinition, named name: BackupName, over web: WebClient) {
+        scanner = definition.makeScanner(of: store, over: web)
+        contents = ContentCache(definition, scanner: scanner)
         (self.definition, self.name) = (definition, name)
     }
 
+    var store: any BackupStore { scanner.store }
     var description: String { store.description }
     var archivingDelay: Duration { store.isLocal ? .milliseconds(250) : .seconds(2) }
 
@@ -30,7 +32,7 @@ struct StoredBackups: BackupSource {
 
     func scan(within limit: Duration) async throws(BackupFault) -> BackupInventory {
         let (early, late): (ContentReader, ContentReader) = (reader(within: limit / 2), reader(within: limit))
-        let listing: StoreListing = try await store.scan(at: clock.wall, within: limit)
+        let listing: StoreListing = try await scanner.scan(at: clock.wall, within: limit)
         var inventory = BackupInventory(backups: listing.backups.sorted())
         await contents.survey(&inventory.backups, with: early)
         inventory.markIncrementals(areRestored: definition.restore != nil)
@@ -62,7 +64,7 @@ struct StoredBackups: BackupSource {
     /// Objects are streamed, so that no disk space is needed.
     private func verifyObjects(of backup: Backup) async throws(BackupFault) {
         let reader: ContentReader = reader()
-        let files: [String: StoredFile] = try await store.files(of: backup, until: reader.deadline)
+        let files: [String: StoredFile] = try await scanner.files(of: backup, until: reader.deadline)
         guard let sums = files[Backup.sums], (1...Self.maxSumsSize).contains(sums.bytes) else {
             throw BackupFault(message: "its \(Backup.sums) is empty or too long", isOurs: false)
         }

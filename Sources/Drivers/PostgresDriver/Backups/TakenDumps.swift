@@ -1,4 +1,5 @@
 import AgentFile
+import BackupStorage
 import CDriverScripts
 import Domain
 import Driver
@@ -91,7 +92,7 @@ struct DumpSource: ResticSource {
             ["--format=custom", "--compress=0", "--lock-wait-timeout=5min", "--encoding=\(encoding)"]
         )
         let psql: Command = try await client("psql", ["-XqAt", "-v", "ON_ERROR_STOP=1"])
-        let line: String = psql.arguments.map(ShellText.word).joined(separator: " ")
+        let line: String = ShellText.line(psql.arguments)
         let wrapper: [String] = ["bash", "-c", String(cString: script_take_dump), "bash", line]
         dump.arguments = Command.withoutSecrets + Command.endingWithThis + wrapper + dump.arguments
         dump.environment["PGCLIENTENCODING"] = encoding

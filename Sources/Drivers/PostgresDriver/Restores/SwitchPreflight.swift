@@ -101,7 +101,7 @@ struct SwitchPreflight: Sendable {
 
     /// The data directories that a call of `pg_ctl`, or of Debian's `pg_ctlcluster` or unit, names.
     private static func directories(in command: [String]) -> [String] {
-        let line: String = command.map(ShellText.word).joined(separator: " ")
+        let line: String = ShellText.line(command)
         let clusters: [String] = DebianCluster.all(in: line).compactMap { cluster in
             let settings: String = TextFile.read(cluster.configuration) ?? ""
             return settings.matches(of: #/\ndata_directory *= *'([^']+)'/#).last.map { String($0.1) }

@@ -3,7 +3,7 @@
 
 set -eu
 export PGCONNECT_TIMEOUT=10
-unset PGHOST PGHOSTADDR PGPORT PGUSER PGDATABASE PGSERVICE PGPASSWORD MYSQL_HOST MYSQL_PWD
+unset PGHOST PGHOSTADDR PGPORT PGUSER PGDATABASE PGSERVICE PGPASSWORD
 cd /
 
 refuse() { printf '%s\n' "$*"; exit 1; }
@@ -90,46 +90,13 @@ hosted() {
     refuse "drills need the server programs of PostgreSQL $version on this host; install postgresql-$version"
 }
 
-# Takes a socket and an option file. Either may be empty.
-mysql_server() {
-    client=$(command -v mariadb || command -v mysql) || refuse "neither mariadb nor mysql is installed"
-    set -- ${2:+"--defaults-file=$2"} --protocol=socket "--socket=${1:-/run/mysqld/mysqld.sock}"
-    "$client" "$@" -BNre "SELECT CONCAT('fact database ', schema_name) FROM information_schema.schemata
-        WHERE schema_name NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema')
-            AND schema_name NOT LIKE '#mysql50#%' ORDER BY 1"
-    data=$("$client" "$@" -BNre "SELECT TRIM(TRAILING '/' FROM @@datadir)")
-    pid_file=$("$client" "$@" -BNre 'SELECT @@pid_file')
-    pid=$(env -C "$data" cat "$pid_file" 2>/dev/null || true)
-    [ "$(readlink "/proc/$pid/cwd")" = "$(realpath -m "$data")" ] ||
-        refuse "no process of this host serves $data; run this as root, beside a server that is not in a container"
-    fact engine mysql
-    fact data "$data"
-    if find_unit; then
-        for verb in stop start; do fact $verb systemctl $verb "$unit"; done
-    else
-        mysql_without_unit "$@"
-    fi
-}
-
-# Takes the client's options. The server is started again with its present command line.
-# shellcheck disable=SC2016
-mysql_without_unit() {
-    admin=$(command -v mariadb-admin || command -v mysqladmin) || refuse "neither mariadb-admin nor mysqladmin is installed"
-    fact stop sh -c '! "$0" "$@" ping || "$0" "$@" shutdown' "$admin" "$@"
-    directory=$(tr '\0' '\n' <"/proc/$pid/environ" | sed -n 's/^PWD=//p')
-    fact start sh -c 'setsid -f "$@" </dev/null >/dev/null 2>&1' sh env -C "${directory:-/}"
-    fact start "$(readlink "/proc/$pid/exe" | sed 's/ (deleted)$//')"
-    tr '\0' '\n' <"/proc/$pid/cmdline" | sed '1d; s/^/fact start /'
-    fact start "--user=$(stat -Lc %U "$data")"
-}
-
-# Prints nothing if no server runs.
+# Takes the other engines that are running. Prints nothing if no server runs.
 any_server() {
     running=$(pg_lsclusters --no-header 2>/dev/null | awk '$4 ~ /^online/ { printf "%s--postgres %s/%s", n++ ? " or " : "", $1, $2 }')
-    [ ! -S /run/mysqld/mysqld.sock ] || running="${running:+$running or }--mysql"
+    for engine; do running="${running:+$running or }--engine $engine"; done
     case $running in
         *' or '*) refuse "several database servers are running; add $running" ;;
-        --mysql) mysql_server '' '' ;;
+        --engine*) fact other "$1" ;;
         --postgres*) postgres "${running#* }" ;;
     esac
 }

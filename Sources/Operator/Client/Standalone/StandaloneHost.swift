@@ -17,6 +17,12 @@ package protocol StandaloneHost: Sendable {
     /// Takes the password out of a PostgreSQL connection string, so that the rest can be an argument.
     func splitPassword(from text: String) throws(CommandFailure) -> (connection: String, password: String?)
 
+    /// The kinds of databases besides PostgreSQL that can be backed up, and whether a server of each is running.
+    var engines: [String: Bool] { get }
+
+    /// Completes the given keys of such a database from its running server.
+    func findServer(of engine: String, settings: [String: String]) async throws(PortError) -> FoundServer
+
     /// What a backup of a running Compose application would contain.
     func survey(_ definition: ComposeDefinition, named name: BackupName) async throws(PortError) -> ComposeSurvey
 

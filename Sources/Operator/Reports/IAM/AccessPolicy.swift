@@ -129,7 +129,7 @@ extension AccessPolicy {
         policy.allowAurora(of: agent, in: plan, by: steps)
         for (name, backup) in agent.backups.byName() {
             guard uses.contains(where: { $0["backup"]?.scalarText == name }) else { continue }
-            if let bucket = backup.s3?.own.bucket {
+            if let bucket = (backup.s3 ?? backup.files?.tar?.s3)?.own.bucket {
                 policy.allow("s3", ["ListBucket"], on: "arn:aws:s3:::\(bucket)")
                 policy.allow("s3", ["GetObject"], on: "arn:aws:s3:::\(bucket)/*")
             }

@@ -79,7 +79,9 @@ struct BackupInit {
         }
         if let downtime { progress("downtime: \(downtime)") }
         let isScheduled: Bool = project == nil ? false : await backups.installTimer()
-        let logins: [String?] = [outline.path("s3"), command.backups.dsnFile, command.backups.mysqlDefaultsFile]
+        let settingFiles: [String] = try command.backups.engineSettings.filter { $0.key.hasSuffix("_file") }.values
+            .sorted()
+        let logins: [String?] = [outline.path("s3"), command.backups.dsnFile] + settingFiles
         var kept: [String] = [password]
         // The backup of a Compose application includes its plan.
         kept += files.map(\.path).filter { project == nil || !$0.hasSuffix(".yaml") }

@@ -37,6 +37,22 @@ struct BackupInitOptions: ParsableArguments {
     )
     var dsnFile: String?
 
+    @Option(
+        help: ArgumentHelp(
+            "With --repository, without a cluster: back up this host's mysql or mongodb.",
+            valueName: "name"
+        )
+    )
+    var engine: String?
+
+    @Option(
+        help: ArgumentHelp(
+            "With --engine: a key of its section in agent.yaml, such as its address. Repeatable.",
+            valueName: "key=value"
+        )
+    )
+    var engineSetting: [String] = []
+
     @Flag(
         name: [.long, .customLong("mariadb")],
         help: "With --repository, without a cluster: back up this host's MariaDB or MySQL."
@@ -54,10 +70,26 @@ struct BackupInitOptions: ParsableArguments {
 
     var namesMySQL: Bool { mysql || mysqlSocket != nil || mysqlDefaultsFile != nil }
 
+    /// Keys that end in `_file` are paths.
+    var engineSettings: [String: String] {
+        get throws(CommandFailure) {
+            var settings: [String: String] = [:]
+            (settings["socket"], settings["defaults_file"]) = (
+                mysqlSocket?.asAbsolutePath, mysqlDefaultsFile?.asAbsolutePath
+            )
+            for setting in engineSetting {
+                let parts: [String] = setting.fields(separatedBy: "=", maxSplits: 1)
+                guard parts.count == 2 else { throw CommandFailure(.usage, "--engine-setting: write KEY=VALUE") }
+                settings[parts[0]] = parts[0].hasSuffix("_file") ? parts[1].asAbsolutePath : parts[1]
+            }
+            return settings
+        }
+    }
+
     func requireUnused() throws(CommandFailure) {
         let options: KeyValuePairs<String, Bool> = [
             "rpo": rpo != nil, "dsn-file": dsnFile != nil, "mysql": namesMySQL, "allow-local": allowLocal,
-            "password-file": passwordFile != nil,
+            "password-file": passwordFile != nil, "engine": engine != nil, "engine-setting": !engineSetting.isEmpty,
         ]
         guard let option = options.first(where: \.value) else { return }
         throw CommandFailure(.usage, "--\(option.key) needs --repository")
@@ -70,6 +102,7 @@ extension InitCommand {
         let options: KeyValuePairs<String, Bool> = [
             "from": from != nil, "aws": stack.aws != nil, "kubernetes": kubernetes.kubernetes,
             "watch-only": answers.settings.watchOnly, "dsn-file": backups.dsnFile != nil, "mysql": backups.namesMySQL,
+            "engine": backups.engine != nil, "engine-setting": !backups.engineSetting.isEmpty,
         ]
         guard let option = options.first(where: \.value) else { return }
         let remedy: String = "remove one of them; to configure backups yourself, see restore/taking.md in the guide"
@@ -98,8 +131,14 @@ extension InitCommand {
                 "without a cluster, name one --repository; add others to take.copies afterwards"
             )
         }
-        if backups.namesMySQL, answers.settings.postgres != nil || backups.dsnFile != nil {
-            throw CommandFailure(.usage, "name either PostgreSQL or MySQL, and give the other a plan of its own")
+        let named: [Bool] = [
+            backups.namesMySQL, backups.engine != nil, answers.settings.postgres != nil || backups.dsnFile != nil,
+        ]
+        if named.count(where: \.self) > 1 {
+            throw CommandFailure(.usage, "name one database server, and give each other one a plan of its own")
+        }
+        if backups.engine == nil, !backups.engineSetting.isEmpty {
+            throw CommandFailure(.usage, "--engine-setting needs --engine")
         }
     }
 

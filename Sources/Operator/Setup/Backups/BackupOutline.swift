@@ -18,7 +18,7 @@ struct BackupOutline {
     let application: ApplicationID
     let paths: StandalonePaths
     let settings: BackupSettings
-    /// `nil` for MySQL, and without a server.
+    /// `nil` unless it is of PostgreSQL.
     let database: String?
     /// By the names of their backups.
     let directories: [(name: String, path: String)]
@@ -73,13 +73,13 @@ struct BackupOutline {
         let given: String? = command.kubernetes.database
         guard found.engine != nil else {
             if given == nil, !command.answers.settings.files.isEmpty { return nil }
-            throw CommandFailure(.usage, "no running database was found; add --postgres, --dsn-file or --mysql")
+            throw CommandFailure(.usage, "no running database was found; add --postgres, --dsn-file or --engine")
         }
-        if found.engine == .mysql {
+        if let other = found.other {
             if given == nil { return nil }
             throw CommandFailure(
                 .usage,
-                "--database: MySQL is backed up and restored as a whole server; omit this option"
+                "--database: \(other.key) is backed up and restored as a whole server; omit this option"
             )
         }
         if let given {
@@ -253,18 +253,14 @@ extension BackupOutline {
     }
 
     private var source: String {
-        var keys: [String: String] = [:]
-        keys["database"] = database
-        guard found.engine == .mysql else {
-            keys["replaces"] = "main"
-            for key in ["programs", "user"] { keys[key] = found[key].first }
-            return "restore: \(FlowYAML.mapping(keys))"
+        if let (key, server) = found.other {
+            let commands: [String] = server.commands.map { "\($0): \(FlowYAML.list($1))" }.sorted()
+            return "\(key): \(FlowYAML.mapping(server.settings, adding: commands))"
         }
-        keys["socket"] = options.mysqlSocket?.asAbsolutePath
-        keys["defaults_file"] = options.mysqlDefaultsFile?.asAbsolutePath
-        keys["data"] = found["data"].first
-        let control: [String] = ["stop", "start"].map { "\($0): \(FlowYAML.list(found[$0]))" }
-        return "mysql: \(FlowYAML.mapping(keys, adding: control))"
+        var keys: [String: String] = ["replaces": "main"]
+        keys["database"] = database
+        for key in ["programs", "user"] { keys[key] = found[key].first }
+        return "restore: \(FlowYAML.mapping(keys))"
     }
 
     /// A command that fails unless the database accepts a write and every table can be read; empty without a local PostgreSQL.

@@ -1,20 +1,24 @@
+import AgentFile
 import Client
 import Domain
 import Ports
 
 /// What ``HostScript/findDatabase`` reports about the database to back up.
 struct FoundDatabase {
-    enum Engine: String { case postgres, hosted, mysql }
+    enum Engine: String { case postgres, hosted, other }
 
     private let lines: [String]
+    /// For ``Engine/other``: the key of its section in agent.yaml, and what goes there.
+    private(set) var other: (key: String, server: FoundServer)?
 
     static let absent = FoundDatabase(lines: [])
 
     /// `nil` if no server is running.
-    var engine: Engine? { self["engine"].first.flatMap { Engine(rawValue: $0) } }
+    var engine: Engine? { other != nil ? .other : self["engine"].first.flatMap { Engine(rawValue: $0) } }
 
     /// Those with the application's data.
     var databases: [String] {
+        if let other { return other.server.databases }
         let all: [String] = self["database"]
         return all.count > 1 ? all.filter { $0 != "postgres" } : all
     }
@@ -49,8 +53,30 @@ struct FoundDatabase {
             let login: (connection: String, password: String?) = try host.splitPassword(from: text)
             return try await call(["hosted", login.connection, login.password ?? ""], on: host)
         }
-        guard options.namesMySQL else { return try await call(["any_server"], on: host) }
-        let socket: String = options.mysqlSocket?.asAbsolutePath ?? ""
-        return try await call(["mysql_server", socket, options.mysqlDefaultsFile?.asAbsolutePath ?? ""], on: host)
+        let named: String? = options.engine ?? (options.namesMySQL ? "mysql" : nil)
+        if let named, host.engines[named] == nil {
+            throw CommandFailure(
+                .usage,
+                "--engine: \(named) is not known; \(named.remedy(among: host.engines.keys.sorted()))"
+            )
+        }
+        let running: [String] = named == nil ? host.engines.filter(\.value).keys.sorted() : []
+        // Without a function, the script only checks for restic.
+        var found: FoundDatabase = try await call(named == nil ? ["any_server"] + running : [], on: host)
+        guard let engine = named ?? found["other"].first else { return found }
+        let given: [String: String] = try options.engineSettings
+        do throws(PortError) {
+            let server: FoundServer = try await host.findServer(of: engine, settings: given)
+            let settings: [String: String] = server.settings.merging(given) { $1 }
+            found.other = (
+                engine, FoundServer(databases: server.databases, settings: settings, commands: server.commands)
+            )
+        } catch {
+            throw CommandFailure(
+                .failed,
+                "\(error.message)\nto set its address or login, add --engine \(engine) --engine-setting KEY=VALUE"
+            )
+        }
+        return found
     }
 }

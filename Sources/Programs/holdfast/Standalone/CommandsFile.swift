@@ -3,6 +3,7 @@ import AgentFile
 import Client
 import ConfigurationFile
 import Domain
+import DriverFactory
 import FoundationEssentials
 import Hooks
 import Host
@@ -10,7 +11,7 @@ import Ports
 
 /// The file beside a standalone plan that defines its hooks and resources, with the sections of agent.yaml.
 struct CommandsFile {
-    private typealias Sections = SideBySide<HookSection, AgentResources>
+    private typealias Sections = SideBySide<HookSection, ConfiguredResources>
 
     private struct RegionSection: Codable { var regions: [RegionID: Sections]? }
 
@@ -32,7 +33,7 @@ struct CommandsFile {
         self.paths = paths
         if let conflict = paths.commandsConflict { throw PortError(.rejected, conflict) }
         files = StandaloneFiles(plan: paths.plan, commands: paths.commands, state: paths.state)
-        let empty = SideBySide(Sections(HookSection(), AgentResources()), RegionSection())
+        let empty = SideBySide(Sections(HookSection(), ConfiguredResources()), RegionSection())
         contents =
             Client.TextFile.exists(paths.commands)
             ? try ConfigurationFile.read(SideBySide<Sections, RegionSection>.self, from: paths.commands, ifEmpty: empty)
@@ -51,7 +52,7 @@ struct CommandsFile {
     /// What the region's agent can do. This also writes the file from which its built-in steps read their settings.
     func capabilities(in region: RegionID) throws(PortError) -> AgentCapabilities {
         let own: Sections? = contents.shared.regions?[region]
-        let resources: AgentResources = contents.own.shared.overridden(by: own?.shared)
+        let resources: ConfiguredResources = contents.own.shared.overridden(by: own?.shared)
         var configuration = AgentConfiguration(resources, stateDirectory: paths.agent(of: region))
         try DurableFile.createDirectory(paths.agent(of: region))
         try write(files, to: StandaloneFiles.path(beside: paths.agentFile(of: region)))

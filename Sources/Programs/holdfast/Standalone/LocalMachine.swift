@@ -2,6 +2,7 @@ import AgentFile
 import Client
 import ComposeDriver
 import Domain
+import DriverFactory
 import FoundationEssentials
 import Glibc
 import Host
@@ -30,6 +31,12 @@ struct LocalMachine: StandaloneHost {
             let login: ConnectionString = try ConnectionString(text)
             return (login.withoutPassword, login.password)
         } catch { throw CommandFailure(.usage, error.message) }
+    }
+
+    var engines: [String: Bool] { ServerDiscovery.kinds }
+
+    func findServer(of engine: String, settings: [String: String]) async throws(PortError) -> FoundServer {
+        try await ServerDiscovery.find(engine, settings: settings)
     }
 
     func survey(_ definition: ComposeDefinition, named name: BackupName) async throws(PortError) -> ComposeSurvey {

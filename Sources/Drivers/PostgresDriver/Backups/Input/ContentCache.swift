@@ -1,4 +1,5 @@
 import AgentFile
+import BackupStorage
 import Domain
 import Driver
 import Host
@@ -7,10 +8,13 @@ import Synchronization
 /// Decides which stored backups are read, and reads each only once.
 final class ContentCache: Sendable {
     private let definition: BackupDefinition
+    private let scanner: any BackupScanner
     private let contents: Mutex<[StoredFile: BackupContent]> = Mutex([:])
     private let clock = SystemTime()
 
-    init(_ definition: BackupDefinition) { self.definition = definition }
+    init(_ definition: BackupDefinition, scanner: any BackupScanner) {
+        (self.definition, self.scanner) = (definition, scanner)
+    }
 
     /// Files that the agent does not restore may have any format.
     private var isOpaque: Bool { definition.restore == nil }
@@ -52,7 +56,12 @@ final class ContentCache: Sendable {
             apply(known, to: &backup)
             if backup.condition != .unread { return backup }
         }
-        let inspection = ContentInspection(reader: reader, definition: definition, isThorough: isThorough)
+        let inspection = ContentInspection(
+            scanner: scanner,
+            reader: reader,
+            definition: definition,
+            isThorough: isThorough
+        )
         do throws(BackupFault) {
             let content: BackupContent = try await inspection.content(of: backup)
             contents.withLock { $0[file] = content }

@@ -1,4 +1,5 @@
 import AgentFile
+import BackupStorage
 import Domain
 import Driver
 
@@ -16,6 +17,7 @@ enum BackupContent: Sendable {
 
 /// Recognises one backup by its content, and finds out whether it is complete.
 struct ContentInspection: Sendable {
+    let scanner: any BackupScanner
     let reader: ContentReader
     let definition: BackupDefinition
     /// If not, it reads only small files to their end.
@@ -23,13 +25,13 @@ struct ContentInspection: Sendable {
 
     func content(of backup: Backup) async throws(BackupFault) -> BackupContent {
         guard backup.isDirectory else { return try await content(of: reader.store.file(of: backup), below: []) }
-        let files: [String: StoredFile] = try await reader.store.files(of: backup, until: reader.deadline)
+        let files: [String: StoredFile] = try await scanner.files(of: backup, until: reader.deadline)
         if backup.log != nil { return .base(system: try await system(of: backup, files)) }
         guard let table = files[Dump.contents], table.bytes > 0 else {
             let isDump: Bool = files[Dump.contents] != nil || BackupLayout.areDumpData(files.keys)
             return .other(isDump ? "its \(Dump.contents) is missing or empty: check the backup job" : Self.unknown)
         }
-        let range: Range<Int64> = 0..<min(table.bytes, ContentReader.pieceSize)
+        let range: Range<Int64> = 0..<min(table.bytes, StoredFile.pieceSize)
         let contents: [UInt8] = try await reader.store.read(table.key, range, until: reader.deadline)
         guard var dump = Dump(head: contents), !dump.isSQL else { return .other(Self.unknown) }
         dump.format = .directory
@@ -39,7 +41,7 @@ struct ContentInspection: Sendable {
         }
         // An object appears all at once, but the files of large objects are not in the table.
         let isListed: Bool =
-            table.bytes <= ContentReader.pieceSize && contents.firstRange(of: Array(".toc".utf8)) == nil
+            table.bytes <= StoredFile.pieceSize && contents.firstRange(of: Array(".toc".utf8)) == nil
         return isComplete ? .dump(dump, isProven: isListed && !reader.store.isLocal) : Self.truncated(dump)
     }
 

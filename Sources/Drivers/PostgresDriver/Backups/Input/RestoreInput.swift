@@ -1,4 +1,5 @@
 import AgentFile
+import BackupStorage
 import Domain
 import Driver
 import Ports

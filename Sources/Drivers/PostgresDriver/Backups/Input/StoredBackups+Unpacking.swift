@@ -1,4 +1,5 @@
 import AgentFile
+import BackupStorage
 import CDriverScripts
 import ConfigurationFile
 import Cryptography
@@ -11,7 +12,7 @@ import Ports
 // The agent's user decrypts, because it has the keys. All else runs as the owner of the copy, and isolated.
 extension StoredBackups {
     func unpack(_ backup: Backup, wal: [StoredFile], into copy: CopyDirectory) async throws(PortError) -> String {
-        let source: ReadableBackup = try await store.fetch(backup, wal: wal, into: copy)
+        let source: ReadableBackup = try await scanner.fetch(backup, wal: wal, into: copy)
         let manifest: String = "\(source.path)/\(BackupManifest.name)"
         let sizes: [String] = try await copy.owner.lines(of: ["awk", Self.manifestSize, manifest])
         let bytes: Int64 = sizes.last.flatMap { Int64($0) } ?? backup.bytes
@@ -59,7 +60,7 @@ extension StoredBackups {
 
     /// Makes a dump readable for the owner of the copy. SQL keeps the layers that can be undone while it is loaded.
     func open(_ dump: Dump, of backup: Backup, in copy: CopyDirectory) async throws(PortError) -> (String, [Layer]) {
-        let file: String = try await store.fetch(backup, wal: [], into: copy).path
+        let file: String = try await scanner.fetch(backup, wal: [], into: copy).path
         let expanded: String = "\(copy.path)/expanded"
         let isPrivate: Bool = await copy.isPrivate(file)
         if isPrivate { copy.print("copying the dump, which \(copy.definition.owner) may not read") }
@@ -91,7 +92,7 @@ extension StoredBackups {
         let reader: ContentReader = reader()
         var found: [(String, String, [Layer])] = []
         do throws(BackupFault) {
-            let files: [String: StoredFile] = try await store.files(of: backup, until: reader.deadline)
+            let files: [String: StoredFile] = try await scanner.files(of: backup, until: reader.deadline)
             for (part, file) in Backup.tarFiles(among: files).sorted(by: { $0.key < $1.key }) {
                 let head: ContentReader.Head = try await reader.head(of: file) { Archive(of: $0) != nil }
                 found.append((part, file.name.lastPathPart, head.layers))

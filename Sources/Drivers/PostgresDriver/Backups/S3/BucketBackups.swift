@@ -1,3 +1,4 @@
+import BackupStorage
 import Driver
 import AWS
 import AgentFile
@@ -8,32 +9,29 @@ import Ports
 import Synchronization
 
 /// Backups in a bucket. It remembers the archived WAL, and the backups that no longer change.
-final class BucketBackups: BackupStore {
+final class BucketBackups: BackupScanner {
     private struct Memory {
         var known: [String: (backups: [Backup], seen: Timestamp)] = [:]
         var log = BucketWAL()
     }
 
     private let layout: BackupLayout
-    private let bucket: S3Bucket
-    let prefix: String
+    private let bucket: BucketStore
     /// The prefix of the archived WAL; `nil` if there is none.
-    let log: String?
-    private let aws: AWSClient
-    let clock = SystemTime()
+    private let log: String?
+    private let clock = SystemTime()
     private let memory = Mutex(Memory())
 
-    init(_ layout: BackupLayout, in place: BucketDefinition, of service: AWSServiceDefinition, over web: WebClient) {
-        (self.layout, prefix, log) = (layout, place.backupFolder, place.logFolder)
-        bucket = S3Bucket(place.bucket, region: service.regionCode, endpoint: service.origin)
-        aws = service.makeClient(of: "s3", over: web)
+    init(_ layout: BackupLayout, in definition: BackupDefinition.Bucket, over web: WebClient) {
+        (self.layout, bucket, log) = (layout, BucketStore(definition, over: web), definition.own.logFolder)
     }
 
-    var description: String { "s3://\(bucket.name)/\(prefix)" }
-    var isLocal: Bool { false }
+    var store: any BackupStore { bucket }
+    private var prefix: String { bucket.prefix }
 
     func files(of backup: Backup, until deadline: Instant) async throws(BackupFault) -> [String: StoredFile] {
-        try await asking(until: deadline) { (client: S3Client) async throws(AWSFailure) -> [String: StoredFile] in
+        try await bucket.asking(until: deadline) {
+            (client: S3Client) async throws(AWSFailure) -> [String: StoredFile] in
             let folder = try await BucketFolder("\(prefix)\(backup.name)/", in: client)
             return folder.objects.files(below: prefix).reduce(into: [:]) {
                 $0[String($1.key.dropFirst(folder.prefix.count))] = $1
@@ -41,20 +39,8 @@ final class BucketBackups: BackupStore {
         }
     }
 
-    func read(_ key: String, _ range: Range<Int64>, until deadline: Instant) async throws(BackupFault) -> [UInt8] {
-        try await asking(until: deadline) { client async throws(AWSFailure) in try await client.read(key, range) }
-    }
-
-    private func asking<Value>(until deadline: Instant, _ work: (S3Client) async throws(AWSFailure) -> Value)
-        async throws(BackupFault) -> Value
-    {
-        do throws(AWSFailure) { return try await work(S3Client(bucket: bucket, aws: aws, deadline: deadline)) } catch {
-            throw BackupFault(message: "\(description): \(error.message)", isOurs: error.isOurs)
-        }
-    }
-
     func scan(at now: Timestamp, within limit: Duration) async throws(BackupFault) -> StoreListing {
-        try await asking(until: clock.instant + limit) { client async throws(AWSFailure) in
+        try await bucket.asking(until: clock.instant + limit) { client async throws(AWSFailure) in
             try await listing(at: now, client)
         }
     }
@@ -140,7 +126,7 @@ final class BucketBackups: BackupStore {
         guard let owner = Account(name: user) else {
             throw PortError(.rejected, "there is no user \(user) on this host")
         }
-        let client = S3Client(bucket: bucket, aws: aws, deadline: clock.instant + CommandLimits.day)
+        let client: S3Client = bucket.client(until: clock.instant + CommandLimits.day)
         let readable = ReadableBackup(path: "\(scratch)/fetched", log: log.map { _ in "\(scratch)/archive" })
         do {
             let prefix = "\(self.prefix)\(backup.name)/"
@@ -158,7 +144,7 @@ final class BucketBackups: BackupStore {
             try await BucketFetch(client: client, owner: owner, print: copy.print).run(files)
         } catch {
             let failure: AWSFailure = error as? AWSFailure ?? AWSFailure("\(error)")
-            throw PortError(failure.isTransient ? .unavailable : .rejected, "\(description): \(failure.message)")
+            throw PortError(failure.isTransient ? .unavailable : .rejected, "\(bucket): \(failure.message)")
         }
         return readable
     }
@@ -216,7 +202,7 @@ extension BucketFolder {
             return backup
         }
         // A manifest that was uploaded before other files does not prove that all are there.
-        let isOutOfOrder: Bool = objects.contains { $0.modified > manifest.modified && !BackupLayout.isSidecar($0.key) }
+        let isOutOfOrder: Bool = objects.contains { $0.modified > manifest.modified && !$0.key.isSidecar }
         guard isDatabase, !isOutOfOrder else { return unfinished("its \(BackupManifest.name) was not uploaded last") }
         guard let content = try await read(manifest) else {
             return unfinished("its \(BackupManifest.name) cannot be read")

@@ -1,4 +1,5 @@
 import AWS
+import BackupStorage
 import Domain
 import Driver
 import FoundationEssentials

@@ -1,4 +1,5 @@
 import AWS
+import BackupStorage
 import Domain
 import PostgreSQL
 
@@ -78,18 +79,4 @@ struct BucketWAL {
     /// Each test server that has archived adds one after production's.
     private static let maxTimelines: Int = 32
     private static let maxSegments: Int = 500_000
-}
-
-extension [S3Page.Object] {
-    /// Those that can be read at once.
-    func files(below prefix: String) -> [StoredFile] {
-        filter { !$0.isInGlacier }.map {
-            StoredFile(
-                key: $0.key,
-                name: String($0.key.dropFirst(prefix.count)),
-                bytes: $0.bytes,
-                modified: $0.modified
-            )
-        }
-    }
 }

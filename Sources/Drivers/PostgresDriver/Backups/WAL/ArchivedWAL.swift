@@ -1,3 +1,4 @@
+import BackupStorage
 import Domain
 import PostgreSQL
 
@@ -84,7 +85,7 @@ struct WALFileName {
 
     /// Whether such a file is normal in an archive, and no restore needs it.
     static func isAuxiliary(_ name: String) -> Bool {
-        !BackupLayout.isVisible(name) || BackupLayout.isSidecar(name) || name.hasPrefix("archive_status")
+        !name.isVisibleBackup || name.isSidecar || name.hasPrefix("archive_status")
             || name.split(separator: ".").contains { ["backup", "partial", "tmp"].contains($0) }
     }
 }

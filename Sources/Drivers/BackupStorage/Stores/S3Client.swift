@@ -4,7 +4,7 @@ import HTTP
 import Host
 
 /// Reads from a bucket. It caches no answers.
-struct S3Client: Sendable {
+package struct S3Client: Sendable {
     let bucket: S3Bucket
     let aws: AWSClient
     /// When to give up.
@@ -18,7 +18,7 @@ struct S3Client: Sendable {
     ///   - start: the key after which the list begins.
     ///   - take: receives each page, and returns whether it wants another.
     /// - Throws: why the list is incomplete, and what `take` throws.
-    func list(
+    package func list(
         _ prefix: String,
         by delimiter: String? = nil,
         after start: String? = nil,
@@ -40,7 +40,7 @@ struct S3Client: Sendable {
     /// Reads a range of an object's bytes; the range must not be empty.
     ///
     /// - Throws: why bytes are missing.
-    func read(_ key: String, _ bytes: Range<Int64>) async throws(AWSFailure) -> [UInt8] {
+    package func read(_ key: String, _ bytes: Range<Int64>) async throws(AWSFailure) -> [UInt8] {
         let request = bucket.read(key, bytes)
         let answer: [UInt8]
         do throws(AWSFailure) {

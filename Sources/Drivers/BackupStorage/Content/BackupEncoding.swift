@@ -9,6 +9,12 @@ package enum BackupEncoding: String, CaseIterable, Sendable {
     /// How many bytes identify it.
     package static let headSize: Int = 40
 
+    /// What the names of encrypted and of compressed files end with.
+    package static let encryptionSuffixes: Set<String> = ["gpg", "pgp", "asc", "age", "enc"]
+    package static let compressionSuffixes: Set<String> = [
+        "gz", "gzip", "z", "bz2", "xz", "lzma", "zst", "zstd", "lz4", "lz", "lzo",
+    ]
+
     /// `nil` if the first bytes of a file show neither.
     package init?(head: some Sequence<UInt8>) {
         let bytes: [UInt8] = Array(head.prefix(Self.headSize))

@@ -1,7 +1,7 @@
 import Domain
 
 /// One thing that was done to a dump, a base backup or a WAL file on its way into storage.
-enum Layer: Hashable, Sendable {
+package enum Layer: Hashable, Sendable {
     /// These two have the command that undoes them.
     case compression([String])
     case encryption([String])
@@ -16,7 +16,7 @@ enum Layer: Hashable, Sendable {
     case progressMessages
 
     /// The Bash command that undoes it, from standard input to standard output.
-    fileprivate func filter(readsAll: Bool) -> String {
+    func filter(readsAll: Bool) -> String {
         switch self {
         case .compression(let command), .encryption(let command): command.map(ShellText.word).joined(separator: " ")
         case .archive(let archive, let member): archive.printing(member, readsAll: readsAll)
@@ -28,29 +28,29 @@ enum Layer: Hashable, Sendable {
         }
     }
 
-    var isEncryption: Bool { if case .encryption = self { true } else { false } }
-    var isArchive: Bool { if case .archive = self { true } else { false } }
+    package var isEncryption: Bool { if case .encryption = self { true } else { false } }
+    package var isArchive: Bool { if case .archive = self { true } else { false } }
 }
 
 extension [Layer] {
     /// The Bash pipeline that undoes them, the outermost first. Unless it `readsAll`, it may close its input early.
-    func pipeline(into sink: String? = nil, readsAll: Bool = true) -> String {
+    package func pipeline(into sink: String? = nil, readsAll: Bool = true) -> String {
         let commands: [String] = map { $0.filter(readsAll: readsAll) } + [sink].compactMap(\.self)
         return commands.isEmpty ? "cat" : commands.joined(separator: " | ")
     }
 }
 
 /// A file that contains others, and the Bash commands that read it from standard input.
-enum Archive: Hashable, Sendable {
+package enum Archive: Hashable, Sendable {
     case tar, zip
 
-    init?(of head: [UInt8]) {
+    package init?(of head: [UInt8]) {
         let isZip: Bool = head.starts(with: [0x50, 0x4B, 3, 4])
         guard isZip || head.dropFirst(257).starts(with: "ustar".utf8) else { return nil }
         self = isZip ? .zip : .tar
     }
 
-    var listing: String { self == .tar ? Self.runTar("-t --quoting-style=literal") : Self.runUnzip("-Z1", "") }
+    package var listing: String { self == .tar ? Self.runTar("-t --quoting-style=literal") : Self.runUnzip("-Z1", "") }
 
     fileprivate func printing(_ member: String, readsAll: Bool) -> String {
         guard self == .tar else { return Self.runUnzip("-p", ShellText.word(Self.pattern(member))) }
@@ -59,7 +59,7 @@ enum Archive: Hashable, Sendable {
     }
 
     /// `folder` ends with a slash, or is empty for all members.
-    func extracting(_ folder: String, into directory: String) -> String {
+    package func extracting(_ folder: String, into directory: String) -> String {
         let target: String = ShellText.word(directory)
         let command: String =
             self == .tar

@@ -1,8 +1,10 @@
 import AgentFile
+import BackupStorage
 import ConfigurationFile
 import Domain
 import Driver
 import HTTP
+import Host
 import Ports
 
 /// Where backups are kept, with the WAL that continues them.
@@ -22,23 +24,15 @@ protocol BackupSource: Sendable {
     func unpack(_ backup: Backup, wal: [StoredFile], into copy: CopyDirectory) async throws(PortError) -> String
 }
 
-/// A directory or a bucket. It knows names, sizes and times; ``StoredBackups`` reads the content.
-protocol BackupStore: Sendable {
-    /// For display.
-    var description: String { get }
-    /// What precedes the name of a backup in its key.
-    var prefix: String { get }
-    /// Whether keys are paths on this host.
-    var isLocal: Bool { get }
+/// Finds PostgreSQL's backups and WAL among the files of a store. ``StoredBackups`` reads their content.
+protocol BackupScanner: Sendable {
+    var store: any BackupStore { get }
 
     /// What is there now, or why that is unknown. It always returns in time.
     func scan(at now: Timestamp, within limit: Duration) async throws(BackupFault) -> StoreListing
 
     /// The files in a backup that is a directory, by their names in it.
     func files(of backup: Backup, until deadline: Instant) async throws(BackupFault) -> [String: StoredFile]
-
-    /// Reads a part of a file. The range must not be empty.
-    func read(_ key: String, _ range: Range<Int64>, until deadline: Instant) async throws(BackupFault) -> [UInt8]
 
     /// Makes the backup and these files of the WAL archive available on this host.
     func fetch(_ backup: Backup, wal: [StoredFile], into copy: CopyDirectory) async throws(PortError) -> ReadableBackup
@@ -50,19 +44,39 @@ extension BackupStore {
     }
 }
 
+/// For a store without support for base backups and WAL: each file is one dump.
+struct DumpScanner: BackupScanner {
+    let store: any BackupStore
+
+    func scan(at _: Timestamp, within limit: Duration) async throws(BackupFault) -> StoreListing {
+        do throws(PortError) {
+            let files: [StoredFile] = try await store.list(StoreFilter { !$0.isSidecar }, within: limit)
+            return StoreListing(
+                backups: files.map { Backup(name: $0.name, begin: $0.modified, end: $0.modified, bytes: $0.bytes) }
+            )
+        } catch {
+            throw BackupFault(message: error.message, isOurs: error.code != .damaged)
+        }
+    }
+
+    func files(of _: Backup, until _: Instant) -> [String: StoredFile] { [:] }
+
+    func fetch(_ backup: Backup, wal _: [StoredFile], into copy: CopyDirectory) async throws(PortError)
+        -> ReadableBackup
+    {
+        let sink: String = ShellText.line(try copy.enclosed.command(["sh", "-c", "cat >fetched"]).arguments)
+        let deadline: Instant = SystemTime().instant + CommandLimits.day
+        try await store.open(store.file(of: backup), until: deadline) { stream async throws(PortError) in
+            try await stream.run(sink, named: "fetching \(backup.name)")
+        }
+        return ReadableBackup(path: "\(copy.path)/fetched")
+    }
+}
+
 struct StoreListing: Sendable {
     var backups: [Backup]
     /// The files of the WAL archive; `nil` if none is configured.
     var wal: [StoredFile]?
-}
-
-/// One version of a file or object.
-struct StoredFile: Hashable, Sendable {
-    var key: String
-    /// Its path below the backups, or below the WAL archive.
-    var name: String
-    var bytes: Int64
-    var modified: Timestamp
 }
 
 /// A backup as programs of this host can read it.
@@ -73,10 +87,13 @@ struct ReadableBackup: Hashable {
 }
 
 extension BackupDefinition {
-    /// Where the files are kept; other hosts are asked over `web`.
-    func makeStore(over web: WebClient) -> any BackupStore {
+    /// Other hosts are asked over `web`.
+    func makeScanner(of store: StoreDefinition, over web: WebClient) -> any BackupScanner {
         let layout = BackupLayout(self)
-        if let s3 { return BucketBackups(layout, in: s3.own, of: s3.shared, over: web) }
-        return LocalBackups(BackupDirectory(layout: layout, directory: directory?.path ?? "", log: log?.path))
+        return switch store {
+        case .directory(let path): LocalBackups(BackupDirectory(layout: layout, directory: path, log: log?.path))
+        case .bucket(let bucket): BucketBackups(layout, in: bucket, over: web)
+        case .restic: DumpScanner(store: store.makeStore(over: web))
+        }
     }
 }

@@ -4,31 +4,38 @@ import Driver
 import Glibc
 import Host
 import Ports
+import Synchronization
 
 /// Reads stored files through their layers, as the agent's user, and keeps only a bounded part of the result.
-struct ContentReader: Sendable {
-    struct Output: Sendable {
-        var bytes: [UInt8]
+package struct ContentReader: Sendable {
+    package struct Output: Sendable {
+        package var bytes: [UInt8]
         /// What the programs have printed, if one has failed.
-        var failure: String?
+        package var failure: String?
+
+        package init(bytes: [UInt8], failure: String? = nil) { (self.bytes, self.failure) = (bytes, failure) }
     }
 
     /// The beginning of a file's content, below its encryption and compression.
-    struct Head: Sendable {
-        var layers: [Layer]
-        var bytes: [UInt8]
+    package struct Head: Sendable {
+        package var layers: [Layer]
+        package var bytes: [UInt8]
         /// Why the content ends early.
-        var failure: String?
+        package var failure: String?
 
-        var isWhole: Bool { bytes.count < ContentReader.headSize }
+        package var isWhole: Bool { bytes.count < ContentReader.headSize }
     }
 
-    let store: any BackupStore
+    package let store: any BackupStore
     let decrypt: [String]?
-    let backups: BackupName
-    let deadline: Instant
+    package let backups: BackupName
+    package let deadline: Instant
 
-    static let headSize: Int = 65_536
+    package static let headSize: Int = 65_536
+
+    package init(store: any BackupStore, decrypt: [String]?, backups: BackupName, deadline: Instant) {
+        (self.store, self.decrypt, self.backups, self.deadline) = (store, decrypt, backups, deadline)
+    }
 
     /// Finds the layers of a file, or of the member that `outer` leads to.
     ///
@@ -38,12 +45,13 @@ struct ContentReader: Sendable {
     ///   - isExpected: recognises the content. Anything else may be encrypted without a signature.
     /// - Returns: the beginning of the content.
     /// - Throws: why that is unknown, such as a missing key or program.
-    func head(of file: StoredFile, below outer: [Layer] = [], isExpected: ([UInt8]) -> Bool)
+    package func head(of file: StoredFile, below outer: [Layer] = [], isExpected: ([UInt8]) -> Bool)
         async throws(BackupFault) -> Head
     {
         var head: Head = try await beginning(of: file, outer)
         func isKnown(_ bytes: [UInt8]) -> Bool { BackupEncoding(head: bytes) != nil || isExpected(bytes) }
-        while head.layers.count < Self.maxLayers, !head.bytes.isEmpty {
+        // A tar archive begins with the name of a file, which may look like a signature.
+        while head.layers.count < Self.maxLayers, !head.bytes.isEmpty, Archive(of: head.bytes) != .tar {
             if head.bytes.starts(with: [0xFF, 0xFE]) || head.bytes.starts(with: [0xFE, 0xFF]) {
                 head = try await beginning(of: file, head.layers + [.utf16])
             } else if let encoding = BackupEncoding(head: head.bytes) {
@@ -68,7 +76,7 @@ struct ContentReader: Sendable {
     }
 
     /// The end of the content. If there are layers, this reads the whole file.
-    func tail(_ count: Int, of file: StoredFile, _ layers: [Layer]) async throws(BackupFault) -> Output {
+    package func tail(_ count: Int, of file: StoredFile, _ layers: [Layer]) async throws(BackupFault) -> Output {
         guard layers.isEmpty else { return try await run(layers.pipeline(into: "tail -c \(count)"), on: file) }
         let end: Range<Int64> = max(file.bytes - Int64(count), 0)..<file.bytes
         return Output(bytes: try await store.read(file.key, end, until: deadline))
@@ -80,21 +88,32 @@ struct ContentReader: Sendable {
             let range: Range<Int64> = 0..<min(file.bytes, Int64(Self.headSize))
             return Head(layers: [], bytes: try await store.read(file.key, range, until: deadline))
         }
-        let pipeline: String = layers.pipeline(into: "head -c \(Self.headSize)", readsAll: false)
-        let output: Output = try await run(pipeline, on: file)
+        let pipeline: String = layers.pipeline(into: "head -c \(Self.enough)", readsAll: false)
+        let output: Output = try await run(pipeline, on: file, stoppingAt: Self.enough)
         // Otherwise a program may have failed only because its reader has had enough.
         let isRead: Bool = output.bytes.count < Self.headSize && !layers.contains(where: \.isArchive)
-        return Head(layers: layers, bytes: output.bytes, failure: isRead || output.bytes.isEmpty ? output.failure : nil)
+        let failure: String? = isRead || output.bytes.isEmpty ? output.failure : nil
+        return Head(layers: layers, bytes: Array(output.bytes.prefix(Self.headSize)), failure: failure)
     }
 
-    /// Runs a Bash pipeline with the file as its input. It may print up to ``maxOutput`` bytes.
-    func run(_ pipeline: String, on file: StoredFile) async throws(BackupFault) -> Output {
-        let input: [String] = store.isLocal ? [file.key] : []
-        let script = String(cString: script_read_content)
-        let command = Command(["bash", "-c", script, "bash", pipeline] + input, environment: ["LC_ALL": "C"])
-        let (end, bytes): (CommandEnd, [UInt8]) =
-            store.isLocal
-            ? await command.output(atMost: Self.maxOutput, until: deadline) : try await stream(file, to: command)
+    /// Runs a Bash pipeline with the file as its input. It may print up to a megabyte.
+    ///
+    /// It is ended once it has printed `enough`, because gpg reads on after its output is closed.
+    package func run(_ pipeline: String, on file: StoredFile, stoppingAt enough: Int = .max) async throws(BackupFault)
+        -> Output
+    {
+        let (end, bytes): (CommandEnd, [UInt8])
+        do throws(PortError) {
+            (end, bytes) = try await store.open(file, until: deadline) { stream in
+                let script = String(cString: script_read_content)
+                var command = Command(["bash", "-c", script, "bash", pipeline], environment: ["LC_ALL": "C"])
+                stream.attach(to: &command)
+                return await command.output(atMost: Self.maxOutput, stoppingAt: enough, until: deadline)
+            }
+        } catch {
+            throw BackupFault(message: error.message, isOurs: true)
+        }
+        guard bytes.count < enough else { return Output(bytes: Array(bytes.prefix(Self.headSize))) }
         let separator: Int = bytes.lastIndex(of: 0) ?? bytes.count
         let errors: String = String(decoding: bytes[separator...].dropFirst(), as: UTF8.self)
             .split(whereSeparator: \.isNewline).map(\.trimmed).joined(separator: " ")
@@ -107,50 +126,33 @@ struct ContentReader: Sendable {
         return Output(bytes: Array(bytes[..<separator]), failure: status == 0 ? nil : end.summary(with: errors))
     }
 
-    /// Downloads only about as much as the command reads.
-    private func stream(_ file: StoredFile, to command: Command) async throws(BackupFault) -> (CommandEnd, [UInt8]) {
-        var ends: [Int32] = [0, 0]
-        guard socketpair(AF_UNIX, Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue), 0, &ends) == 0 else {
-            throw fault(file, "cannot be read: \(errorText(errno))")
-        }
-        let (near, far): (Int32, Int32) = (ends[0], ends[1])
-        var connected: Command = command
-        connected.socket = far
-        async let download: BackupFault? = feed(file, to: near)
-        let result: (CommandEnd, [UInt8]) = await connected.output(atMost: Self.maxOutput, until: deadline)
-        shutdown(far, Int32(SHUT_RDWR))
-        let failure: BackupFault? = await download
-        for end in ends { close(end) }
-        if let failure { throw failure }
-        return result
-    }
-
-    private func feed(_ file: StoredFile, to socket: Int32) async -> BackupFault? {
-        defer { shutdown(socket, Int32(SHUT_WR)) }
-        var offset: Int64 = 0
-        while offset < file.bytes {
-            let end: Int64 = min(offset + min(max(offset, 512 << 10), Self.pieceSize), file.bytes)
-            let piece: [UInt8]
-            do throws(BackupFault) { piece = try await store.read(file.key, offset..<end, until: deadline) } catch {
-                return error
-            }
-            let sent: Int = await DedicatedThread.run {
-                let count: Int = send(socket, piece, piece.count, Int32(MSG_NOSIGNAL))
-                return count < 0 && errno == EINTR ? 0 : count
-            }
-            guard sent >= 0 else { break }
-            offset += Int64(sent)
-        }
-        return nil
-    }
-
     private func fault(_ file: StoredFile, _ predicate: String) -> BackupFault {
         BackupFault(message: "\(file.name) \(predicate)", isOurs: true)
     }
 
-    /// As much as is read from a store at once.
-    static let pieceSize: Int64 = 4 << 20
+    /// More than a shorter content and its error message together.
+    private static let enough: Int = headSize + 2048
     private static let maxOutput: Int = 1 << 20
     /// A file can decompress to itself.
     private static let maxLayers: Int = 8
+}
+
+extension Command {
+    /// Runs it, and keeps the beginning of its output. It is ended once it has printed `enough`.
+    package func output(atMost count: Int, stoppingAt enough: Int = .max, until deadline: Instant) async
+        -> (CommandEnd, [UInt8])
+    {
+        let bytes = Mutex<[UInt8]>([])
+        let limit: Duration = max(deadline - SystemTime().instant, .zero)
+        let limits = CommandLimits(timeout: limit, starting: min(limit, CommandLimits.slowStartTimeout))
+        let process = CommandRun(self, limits: limits)
+        let end: CommandEnd = await process.run(output: { piece in
+            let total: Int = bytes.withLock {
+                $0 += piece.prefix(count - $0.count)
+                return $0.count
+            }
+            if total >= enough { process.stop() }
+        })
+        return (end, bytes.withLock { $0 })
+    }
 }

@@ -1,0 +1,115 @@
+import AgentFile
+import BackupStorage
+import Domain
+import Driver
+import Host
+import Ports
+
+/// Where the dumps of a set come from.
+protocol Dumps: Sendable {
+    func defect(in environment: [String: String]) -> String?
+    func list(_ request: ListingRequest) async throws(PortError) -> BackupListing
+    func inspect(_ backup: BackupFacts) async throws(PortError) -> BackupFacts
+    func open<Value>(_ backup: BackupFacts, _ work: (BackupStream) async throws(PortError) -> Value)
+        async throws(PortError) -> Value
+}
+
+/// Dumps of the whole server, which Holdfast takes into restic.
+struct OwnDumps: Dumps, ResticSource {
+    let name: BackupName
+    let kind: any DatabaseKind
+    let restic: Restic
+
+    var origin: String { "\(kind.control.data) at \(kind.address)" }
+
+    func defect(in environment: [String: String]) -> String? { restic.defect(in: environment) }
+
+    func list(_ request: ListingRequest) async throws(PortError) -> BackupListing {
+        var listing = BackupListing([])
+        for backup in try await restic.backups(of: name, within: request.limit) {
+            guard var facts = backup.facts(for: self, condition: .intact),
+                let details = type(of: kind).details(of: backup)
+            else { continue }
+            facts.estimateSpace(forDumpOf: facts.point.bytes ?? 0)
+            facts.details = details
+            listing.backups.append(facts)
+        }
+        return listing
+    }
+
+    /// The manifest proves that it is complete, and the taker checks the repository.
+    func inspect(_ backup: BackupFacts) async throws(PortError) -> BackupFacts { backup }
+
+    func open<Value>(_ backup: BackupFacts, _ work: (BackupStream) async throws(PortError) -> Value)
+        async throws(PortError) -> Value
+    {
+        let all: [ResticBackup] = try await restic.backups(of: name, within: CommandLimits.day)
+        guard let found = all.first(where: { $0.name == backup.name }) else {
+            throw PortError(.rejected, "\(backup.name) is no longer in \(restic); choose another backup")
+        }
+        return try await work(BackupStream(file, of: found, in: restic))
+    }
+
+    func isStandby() async throws(PortError) -> Bool { try await kind.server(in: name).isReplica() }
+
+    func content() async throws(PortError) -> ResticContent {
+        let server: any DumpedServer = kind.server(in: name)
+        try await server.requireProduction()
+        return ResticContent { (writer, _) async throws(PortError) in
+            try await server.dump { program async throws(PortError) in
+                try await writer.save(.output(of: program, named: file))
+            }.facts
+        }
+    }
+
+    private var file: String { "server.\(type(of: kind).engine.dumpSuffix)" }
+}
+
+/// The dumps of the user's own job.
+struct DumpFiles: Dumps {
+    let name: BackupName
+    let kind: any DatabaseKind
+    let names: String
+    let files: BackupFiles
+
+    func defect(in environment: [String: String]) -> String? { files.defect(in: environment) }
+
+    func list(_ request: ListingRequest) async throws(PortError) -> BackupListing {
+        let filter = StoreFilter { $0.matchesFilePattern(names) && !["txt", "json"].contains($0.fileSuffix) }
+        var listing = BackupListing(try await files.list(filter, within: request.limit))
+        listing.subject = kind.subject
+        listing.filterSetting = "backups.\(name).names"
+        listing.absence += ": no dump in \(files.store) matches \(names) (backups.\(name).names)"
+        if request.isForCheck {
+            listing.location = await DedicatedThread.run { files.store.location(seenFrom: kind.control.data) }
+        }
+        return listing
+    }
+
+    func inspect(_ backup: BackupFacts) async throws(PortError) -> BackupFacts {
+        try await files.inspect(backup) { _ async throws(PortError) in
+            try await open(backup) { dump async throws(PortError) in try await kind.examine(backup, dump, in: name) }
+        }
+    }
+
+    func open<Value>(_ backup: BackupFacts, _ work: (BackupStream) async throws(PortError) -> Value)
+        async throws(PortError) -> Value
+    {
+        guard let file = try await files.decode(backup) else {
+            throw PortError(.damaged, "it is not a \(type(of: kind).format.title)")
+        }
+        return try await file.open(work)
+    }
+}
+
+extension DatabaseKind {
+    /// Resolving the data directory may block on a disk.
+    package func server(in set: BackupName, copy: String = "", details: [String: String] = [:]) -> any DumpedServer {
+        server(at: ServerSite(of: self, in: set, copy: copy, details: details))
+    }
+}
+
+extension BackupFacts {
+    /// Indexes double the size, and an empty server takes 150 MB.
+    package mutating func estimateSpace(forDumpOf bytes: UInt64) { space = min(bytes, 1 << 60) * 2 + 150_000_000 }
+}
