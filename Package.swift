@@ -248,8 +248,9 @@ let drivers: [Target] = [
     ),
     library("Drivers/PostgresEngine", dumpEngine, unoptimized),
     library("Drivers/MySQLDriver", dumpEngine + ["Cryptography"], unoptimized),
+    library("Drivers/MongoDBDriver", dumpEngine, unoptimized),
     // Registers them.
-    library("Drivers/DatabaseKinds", ["DumpDriver", "MySQLDriver", "PostgresEngine"], unoptimized),
+    library("Drivers/DatabaseKinds", ["DumpDriver", "MongoDBDriver", "MySQLDriver", "PostgresEngine"], unoptimized),
     // Whole applications of Docker Compose.
     library(
         "Drivers/ComposeDriver",

@@ -1,3 +1,4 @@
+import BackupStorage
 import Domain
 import Driver
 import PostgreSQL

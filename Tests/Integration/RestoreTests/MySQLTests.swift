@@ -105,6 +105,13 @@ struct MySQLTests {
         }
     }
 
+    @Test func drillWorksWhereShIsBash() async throws {
+        try await TestedSource.mariadb.withHost { host in
+            try await host.sh("mkdir bin; ln -s /bin/bash bin/sh; \(TestedSource.mariadb.backUp(day: 1))")
+            try await host.succeed("test", ["PATH": "\(host.scratch.path)/bin:\(RestoreHost.path)"])
+        }
+    }
+
     @Test func valuesThatADumpLosesFailTheDrill() async throws {
         try await TestedSource.mariadb.withHost { host in
             let dump = "rm -f backups/*; mysqldump --no-defaults --socket=$PWD/socket --all-databases > backups/all.sql"

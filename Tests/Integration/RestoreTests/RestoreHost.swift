@@ -22,6 +22,8 @@ struct RestoreHost {
     }
 
     let scratch: Scratch
+    /// Added to each `test` and `restore`.
+    var overrides: String = ""
 
     init() throws { scratch = try Scratch() }
 
@@ -69,7 +71,11 @@ struct RestoreHost {
     /// Runs `holdfast-agent backup`. The programs that it starts find its process ID in `AGENT`.
     func attempt(_ arguments: String, _ environment: [String: String] = [:]) async -> Run {
         let program: String = #""$(dirname "$(readlink /proc/$PPID/exe)")/holdfast-agent""#
-        return await run("export AGENT=$$; exec \(program) backup \(arguments) main --config agent.yaml", environment)
+        let extra: String = arguments.hasPrefix("test") || arguments.hasPrefix("restore") ? overrides : ""
+        return await run(
+            "export AGENT=$$; exec \(program) backup \(arguments)\(extra) main --config agent.yaml",
+            environment
+        )
     }
 
     @discardableResult
@@ -110,5 +116,5 @@ struct RestoreHost {
         return Run(end: end, text: output.written)
     }
 
-    private static let path: String = "/usr/sbin:/usr/bin:/sbin:/bin"
+    static let path: String = "/usr/sbin:/usr/bin:/sbin:/bin:\(TestedMongoDB.programs)"
 }

@@ -4,7 +4,7 @@ import Testing
 
 /// What every backup source must do, on the real tools. Setting one up is slow, so the parts share a host.
 struct SourceContractTests {
-    @Test(arguments: TestedSource.allCases)
+    @Test(arguments: TestedSource.installed)
     func sourceRestoresSurvivesCrashesAndDetectsDamage(source: TestedSource) async throws {
         try await source.withHost { host in
             let history: [String] = [

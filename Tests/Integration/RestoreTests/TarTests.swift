@@ -54,6 +54,13 @@ struct TarTests {
         try await host.succeed("test --query value")
     }
 
+    @Test func wrongKeyOfACipherWithoutPaddingIsNoDamage() async throws {
+        try await host.sh("tar -c data/value | openssl enc -aes-256-ctr -pbkdf2 -k right > backups/1.tar.enc; \(age)")
+        try configure("decrypt: [openssl, enc, -d, -aes-256-ctr, -pbkdf2, -k, wrong],")
+        let fault = await #expect(throws: BackupFault.self) { try await host.judge() }
+        #expect(fault?.isOurs == true)
+    }
+
     @Test(arguments: ["gnu", "posix"])
     func onlyLevelZeroOfAnIncrementalSeriesCounts(format: String) async throws {
         try configure("ignore: [cache],")

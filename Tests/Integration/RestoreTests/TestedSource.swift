@@ -3,32 +3,43 @@ import TestSupport
 
 /// A backup source for the contract suite. Its production, in `data`, holds one value. The properties are shell scripts.
 enum TestedSource: CaseIterable {
-    case tar, restic, mariadb
+    case tar, restic, mariadb, mongodb
     /// MariaDB behind the example program.
     case command
 
+    /// ``MongoDBTests`` shows a notice if that one is missing.
+    static var installed: [TestedSource] { allCases.filter { $0 != .mongodb || TestedMongoDB.isInstalled } }
+
     /// Runs the test on a host whose production is empty.
     func withHost(_ test: (RestoreHost) async throws -> Void) async throws {
-        let host = try RestoreHost()
+        var host = try RestoreHost()
         let disk = try SmallDisk(at: host.scratch.path, size: "1g")
         defer { disk.remove() }
         try host.configure(definition(in: host.scratch.path))
         let enter: String = "cd \(host.scratch.path)\n"
-        _ = try host.scratch.script("start", enter + Self.startServer)
+        _ = try host.scratch.script("start", enter + (self == .mongodb ? TestedMongoDB.start : Self.startServer))
         let stop: String = try host.scratch.script("stop", enter + Self.stopServers)
         defer { _ = try? Program(stop, "pid data.*/pid") }
         try await host.sh("mkdir backups; \(setUp)")
+        host.overrides = overrides
         try await test(host)
     }
 
-    var read: String { isDatabase ? "\(Self.client) -e 'SELECT value FROM shop.shown'" : "cat data/value" }
+    var read: String {
+        if self == .mongodb { return TestedMongoDB.run(TestedMongoDB.read) }
+        return isDatabase ? "\(Self.client) -e 'SELECT value FROM shop.shown'" : "cat data/value"
+    }
 
     func read(at connection: String) -> String {
-        isDatabase ? "\(connection) -Ne 'SELECT value FROM shown'" : "cat \(connection)/value"
+        if self == .mongodb {
+            return TestedMongoDB.run(TestedMongoDB.read, at: String(connection.dropFirst("mongosh ".count)))
+        }
+        return isDatabase ? "\(connection) -Ne 'SELECT value FROM shown'" : "cat \(connection)/value"
     }
 
     func write(_ value: String) -> String {
-        isDatabase
+        if self == .mongodb { return TestedMongoDB.run(#"shop.kept.updateOne({}, {$set: {value: "\#(value)"}})"#) }
+        return isDatabase
             ? "\(Self.client) -e \"UPDATE shop.kept SET value = '\(value)'\"" : "echo \(value) > data/value"
     }
 
@@ -39,6 +50,8 @@ enum TestedSource: CaseIterable {
         return switch self {
         case .tar: "tar -czf backups/\(day).tar.gz -C data .; \(date)"
         case .restic: "TZ=Asia/Kolkata \(Self.resticCommand) backup --time '2020-01-0\(day) 17:30:00' $PWD/data"
+        case .mongodb:
+            "mongodump --quiet --uri=\(TestedMongoDB.uri) --gzip --archive=backups/\(day).archive.gz; \(date)"
         case .mariadb, .command: "\(dump) | gzip -1 > backups/\(day).sql.gz; \(date)"
         }
     }
@@ -50,8 +63,14 @@ enum TestedSource: CaseIterable {
             : "truncate -s -100 backups/2.*; touch -d 2020-01-02T12:00:00Z backups/2.*"
     }
 
-    var passingQuery: String { isDatabase ? "SELECT count(*) FROM shown" : "val*" }
-    var failingQuery: String { isDatabase ? "SELECT count(*) FROM shown WHERE false" : "missing" }
+    var passingQuery: String { self == .mongodb ? "shop.shown" : isDatabase ? "SELECT count(*) FROM shown" : "val*" }
+    var failingQuery: String {
+        self == .mongodb
+            ? #"shop.shown {"value": 0}"# : isDatabase ? "SELECT count(*) FROM shown WHERE false" : "missing"
+    }
+
+    /// What its dumps need to be accepted.
+    var overrides: String { self == .mongodb ? " --override rows-omitted:mongodb.archive" : "" }
 
     /// The settings for the server of ``mariadb``.
     static func mysql(in directory: String) -> String {
@@ -73,6 +92,7 @@ enum TestedSource: CaseIterable {
             environment: {RESTIC_CACHE_DIR: \(directory)/cache}}}}
             """
         case .mariadb: "{directory: backups, mysql: \(Self.mysql(in: directory))}"
+        case .mongodb: "{directory: backups, mongodb: \(TestedMongoDB.settings(in: directory))}"
         case .command:
             """
             {command: {run: ["\(example.path)"], environment: {DUMPS: \(directory)/backups, DATADIR: \(directory)/data, \
@@ -86,6 +106,11 @@ enum TestedSource: CaseIterable {
         return switch self {
         case .tar: files
         case .restic: "\(files); echo secret > password; \(Self.resticCommand) init"
+        case .mongodb:
+            """
+            install -d -o nobody -m 750 data sockets; ./start
+            \(TestedMongoDB.run(#"shop.kept.insertOne({value: ""}); shop.createView("shown", "kept", [])"#))
+            """
         case .mariadb, .command:
             """
             mariadb-install-db \(Self.server) --skip-test-db --skip-name-resolve; ./start

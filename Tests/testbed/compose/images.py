@@ -127,6 +127,17 @@ def redis(image: Image) -> None:
     image.config["WorkingDir"] = "/data"
 
 
+def mongo(image: Image) -> None:
+    # Each program finds its libraries beside itself.
+    for name in ("mongod", "mongodump", "mongorestore", "mongo"):
+        program = (BUILD / "mongodb/bin" / name).resolve()
+        image.programs(program)
+        image.file(f"/usr/bin/{name}").symlink_to(program)
+    image.file("/proc").mkdir()
+    image.user("mongodb", 999, "/data/db")
+    image.serve("mongod", port=27017, volume="/data/db")
+
+
 def gitea(image: Image) -> None:
     image.programs(products.Gitea.PROGRAM, "/usr/bin/git")
     program = image.file(products.Gitea.PROGRAM)
@@ -153,7 +164,7 @@ def django(image: Image) -> None:
 
 RECIPES: dict[str, Callable[[Image], None]] = {
     "web:1": web, "postgres:15": postgres, "mariadb:10.11": mariadb, "redis:7": redis, "gitea/gitea:1.25": gitea,
-    "django:5.2": django,
+    "django:5.2": django, "mongo:8": mongo,
 }
 
 

@@ -18,9 +18,12 @@ VALUES: dict[str, str] = {
     "ConfiguredCommand": "command", "ConfiguredDuration": "duration", "SSHDestination": "text", "Kind": "text", "Isolation": "text",
 }
 
+ALIASES: dict[str, str] = {"Backup": "BackupDefinition", "BackupDefinition.Bucket": "SideBySide<BucketDefinition, AWSServiceDefinition>"}
+
 
 def value(kind: str, sections: Sections) -> str:
     """A Swift type as users know it. A struct without a section is an error, so that none is forgotten."""
+    kind = ALIASES.get(kind, kind)
     if collection := re.fullmatch(r"\[(\w+: )?(.*)\]", kind):
         return f"{'map' if collection[1] else 'list'} of {value(collection[2], sections)}"
     if pair := re.fullmatch(r"SideBySide<(\w+), (\w+)>", kind):
@@ -36,6 +39,9 @@ def value(kind: str, sections: Sections) -> str:
 def rows(heading: str, sections: Sections) -> Iterator[list[str]]:
     section: dict[str, Any] = sections[heading]
     kinds: dict[str, str] = {key: kind for name in section["types"] for key, kind in source.keys(source.body(name)).items()}
+    if "BackupDefinition" in section["types"]:
+        engines: dict[str, str] = {other["types"][0]: other["engine"] for other in sections.values() if "engine" in other}
+        kinds |= {engines.get(name, name): f"{name}?" for name in re.findall(r"struct (\w+): DatabaseKind", source.everything())}
     if different := set(kinds) ^ set(section["keys"]):
         sys.exit(f"deploy/dev/reference/keys.toml: '{heading}' and the code differ in these keys: {', '.join(sorted(different))}")
     for key, described in section["keys"].items():
