@@ -109,7 +109,8 @@ let platform: [Target] = [
         ["Cryptography", "DNS", "Domain", "Host", "Ports", "TLS", nio, nioHTTP1, nioPosix],
         small
     ),
-    library("Platform/AWS", ["Cryptography", "Domain", "HTTP", "Host", "Ports"], small),
+    .systemLibrary(name: "CExpat", path: "Sources/Platform/CExpat", providers: [.apt(["libexpat1-dev"])]),
+    library("Platform/AWS", ["CExpat", "Cryptography", "Domain", "HTTP", "Host", "Ports"], small),
     // Without pkg-config: libnftnl.pc names libmnl, which only static linking needs, and SwiftPM warns if that is missing.
     .systemLibrary(name: "CNFTables", path: "Sources/Platform/CNFTables", providers: [.apt(["libnftnl-dev"])]),
     // The kernel's packet filter, over netlink.

@@ -1,22 +1,22 @@
+import CExpat
 import Domain
 
 /// An element of the plain XML in responses of AWS: text or other elements. Attributes are ignored.
 struct XMLNode: Hashable, CustomStringConvertible {
     var name: String
-    /// As in the document.
     private var text: [UInt8] = []
     private(set) var children: [XMLNode] = []
 
     private init(name: String) { self.name = name }
 
     /// The text of the first child element with that name.
-    subscript(_ name: String) -> String? { children.first { $0.name == name }.map { Self.unescape($0.text) } }
+    subscript(_ name: String) -> String? { children.first { $0.name == name }?.content }
 
     /// Its own text.
-    var content: String { Self.unescape(text) }
+    var content: String { String(decoding: text, as: UTF8.self) }
 
     /// The texts of all child elements with that name.
-    func texts(_ name: String) -> [String] { all(name).map { Self.unescape($0.text) } }
+    func texts(_ name: String) -> [String] { all(name).map(\.content) }
 
     func all(_ name: String) -> [XMLNode] { children.filter { $0.name == name } }
 
@@ -27,33 +27,30 @@ struct XMLNode: Hashable, CustomStringConvertible {
 
     /// Reads a document; `nil` if it is invalid or cut off.
     init?(_ document: [UInt8]) {
-        var (open, rest) = ([XMLNode](), document[...])
-        while let start = rest.firstIndex(of: UInt8(ascii: "<")), open.count < Self.deepest {
-            guard let end = rest[start...].firstIndex(of: UInt8(ascii: ">")) else { return nil }
-            if !open.isEmpty { open[open.count - 1].text += rest[..<start] }
-            let tag = rest[(start + 1)..<end]
-            rest = rest[(end + 1)...]
-            // A declaration or a comment.
-            if tag.first == UInt8(ascii: "?") || tag.first == UInt8(ascii: "!") { continue }
-            if tag.first != UInt8(ascii: "/") {
-                let name = tag.prefix { !Self.ends.contains($0) }
-                open.append(XMLNode(name: String(decoding: name, as: UTF8.self)))
-                if tag.last != UInt8(ascii: "/") { continue }
-            }
-            guard let done = open.popLast() else { return nil }
-            if open.isEmpty {
-                self = done
-                return
-            }
-            open[open.count - 1].children.append(done)
+        guard let parser = XML_ParserCreate(nil) else { return nil }
+        defer { XML_ParserFree(parser) }
+        let reader = Reader()
+        XML_SetUserData(parser, Unmanaged.passUnretained(reader).toOpaque())
+        XML_SetElementHandler(
+            parser,
+            { reader, name, _ in Reader.at(reader)?.open(name.map { String(cString: $0) } ?? "") },
+            { reader, _ in Reader.at(reader)?.close() }
+        )
+        XML_SetCharacterDataHandler(parser) { reader, text, count in
+            Reader.at(reader)?.append(UnsafeRawBufferPointer(start: text, count: Int(count)))
         }
-        return nil
+        // S3 sends white space while it works on a long request.
+        let status: XML_Status = document.drop { $0 <= UInt8(ascii: " ") }.withUnsafeBytes {
+            XML_Parse(parser, $0.assumingMemoryBound(to: CChar.self).baseAddress, Int32(clamping: $0.count), 1)
+        }
+        guard status == XML_STATUS_OK, !reader.isTooDeep, let root = reader.stack[0].children.first else { return nil }
+        self = root
     }
 
     /// The element as it was read, without attributes.
     var xml: String {
-        let content = children.isEmpty ? String(decoding: text, as: UTF8.self) : children.map(\.xml).joined()
-        return "<\(name)>\(content)</\(name)>"
+        let inner: String = children.isEmpty ? Self.escape(content) : children.map(\.xml).joined()
+        return "<\(name)>\(inner)</\(name)>"
     }
 
     /// Names and texts, for messages: `GeoLocation CountryCode DE`.
@@ -63,27 +60,30 @@ struct XMLNode: Hashable, CustomStringConvertible {
 
     /// A text as the content of an element.
     static func escape(_ text: String) -> String {
-        text.escaping(["&": "&amp;", "<": "&lt;", ">": "&gt;"])
+        text.escaping(["&": "&amp;", "<": "&lt;", ">": "&gt;", "\r": "&#13;"])
     }
 
-    private static func unescape(_ text: [UInt8]) -> String {
-        var (plain, rest) = ([UInt8](), text[...])
-        while let start = rest.firstIndex(of: UInt8(ascii: "&")) {
-            plain += rest[..<start]
-            rest = rest[start...]
-            let (entity, byte) = entities.first { rest.starts(with: $0.0) } ?? ([rest[start]], rest[start])
-            plain.append(byte)
-            rest = rest.dropFirst(entity.count)
+    /// Builds the tree from the parser's callbacks.
+    private final class Reader {
+        /// The open elements, below one that holds the root.
+        private(set) var stack: [XMLNode] = [XMLNode(name: "")]
+        /// Searching and freeing a tree are recursive.
+        private(set) var isTooDeep: Bool = false
+
+        static func at(_ pointer: UnsafeMutableRawPointer?) -> Reader? {
+            pointer.map { Unmanaged<Reader>.fromOpaque($0).takeUnretainedValue() }.flatMap { $0.isTooDeep ? nil : $0 }
         }
-        return String(decoding: plain + rest, as: UTF8.self)
+
+        func open(_ name: String) {
+            stack.append(XMLNode(name: name))
+            isTooDeep = stack.count > 16
+        }
+
+        func append(_ text: UnsafeRawBufferPointer) { stack[stack.count - 1].text += text }
+
+        func close() {
+            let done: XMLNode = stack.removeLast()
+            stack[stack.count - 1].children.append(done)
+        }
     }
-
-    private static let entities = [
-        ("&quot;", "\""), ("&lt;", "<"), ("&gt;", ">"), ("&#34;", "\""), ("&apos;", "'"), ("&#39;", "'"),
-        ("&#x27;", "'"), ("&#13;", "\r"), ("&#xD;", "\r"), ("&amp;", "&"),
-    ].flatMap { entity, text in text.utf8.map { (Array(entity.utf8), $0) } }
-
-    /// The characters that end the name in a tag.
-    private static let ends = Array(" \t\r\n/".utf8)
-    private static let deepest = 16
 }
