@@ -15,7 +15,7 @@ enum FailOpenRecord {
     ///   - timeline: the column `timeline` of the last answer, in case the record was not replicated before a promotion.
     /// - Returns: SQL statements.
     static func settings(region: RegionID?, timeline: Int64) -> String {
-        let name: String = TableFenceScript.quoted(region?.rawValue ?? "")
+        let name: String = (region?.rawValue ?? "").sqlLiteral
         return "SET LOCAL holdfast.region = \(name); SET LOCAL holdfast.timeline = \(timeline)"
     }
 

@@ -88,7 +88,7 @@ package final class ActivityProbe: Sendable {
     package func mayWrite(_ role: String, in database: String, within limit: Duration) throws(PostgresFailure) -> Bool {
         let query = """
             SELECT EXISTS (SELECT FROM pg_roles r, pg_class c
-                WHERE pg_has_role(\(TableFenceScript.quoted(role)), r.oid, 'MEMBER') AND c.oid >= 16384 AND c.relkind IN ('r', 'p', 'v')
+                WHERE pg_has_role(\(role.sqlLiteral), r.oid, 'MEMBER') AND c.oid >= 16384 AND c.relkind IN ('r', 'p', 'v')
                     AND c.relpersistence <> 't' AND has_table_privilege(r.oid, c.oid, 'INSERT, UPDATE, DELETE, TRUNCATE')
                     AND NOT EXISTS (SELECT FROM pg_depend d WHERE d.classid = 'pg_class'::regclass AND d.objid = c.oid AND d.deptype = 'e')
             ) AS writes

@@ -161,11 +161,11 @@ package struct ServerConfiguration {
         """
         SET LOCAL standard_conforming_strings = on;
         WITH login AS (
-            SELECT oid, rolname, rolsuper, \(TableFenceScript.quoted(login.database))::text AS db,
+            SELECT oid, rolname, rolsuper, \(login.database.sqlLiteral)::text AS db,
                 '\(login.route.rawValue)'::text AS route, '\(login.isIPv6 ? "::" : "0.0.0.0")'::text AS any_mask,
-                \(login.address.map(TableFenceScript.quoted) ?? "NULL")::inet AS origin,
+                \(login.address?.sqlLiteral ?? "NULL")::inet AS origin,
                 '\(login.usesTLS.map { $0 ? "hostssl" : "hostnossl" } ?? "host")'::text AS own_type
-            FROM pg_roles WHERE rolname = \(TableFenceScript.quoted(login.role))
+            FROM pg_roles WHERE rolname = \(login.role.sqlLiteral)
         ), rules AS (
             SELECT h.* FROM login r, pg_hba_file_rules() WITH ORDINALITY h WHERE h.error IS NULL
             AND (h.type NOT IN ('hostssl', 'hostnossl') OR own_type IN ('host', h.type))

@@ -45,7 +45,7 @@ package enum ServerFenceScript {
     package static func trial(of path: String) -> String {
         """
         SELECT (\(clock))::bigint
-        WHERE left(pg_read_file(\(TableFenceScript.quoted(path)), 0, 100, true), 36) = pg_read_file('\(bootFile)', 0, 36)
+        WHERE left(pg_read_file(\(path.sqlLiteral), 0, 100, true), 36) = pg_read_file('\(bootFile)', 0, 36)
         """
     }
 
@@ -82,7 +82,7 @@ package enum ServerFenceScript {
                     -- postgres.fence is about to stop a server that it has marked.
                     IF strpos(settings, '\(SystemSettings.absentStandby)') = 0 AND strpos(settings, '\(SystemSettings.mark)') = 0 THEN
                         BEGIN
-                            COPY (VALUES (''), \(SystemSettings.clientFence.map { "(\(TableFenceScript.quoted($0)))" }.joined(separator: ", ")))
+                            COPY (VALUES (''), \(SystemSettings.clientFence.map { "(\($0.sqlLiteral))" }.joined(separator: ", ")))
                                 TO PROGRAM 'cat >>postgresql.auto.conf';
                             RAISE LOG 'holdfast: the write lease has ended, so this server is read-only';
                             is_new := true;
@@ -120,7 +120,7 @@ package enum ServerFenceScript {
     /// It leaves alone a database without tables, one that is excluded, and one whose triggers a fence of the kind
     /// `postgres` operates. It waits while a dump is being loaded, which may bring triggers of the same names.
     package static func maintenance(for application: ApplicationID, operatedBy role: String) -> String {
-        let name: String = TableFenceScript.quoted(application.rawValue)
+        let name: String = application.rawValue.sqlLiteral
         return #"""
             SET \#(TableFenceScript.exemption); SET default_transaction_read_only = off; SET synchronous_commit = local;
             -- Autovacuum yields its lock to a session that has waited for deadlock_timeout.

@@ -54,7 +54,7 @@ enum TableFenceScript {
         CREATE SCHEMA IF NOT EXISTS holdfast;
         \(coverage)
         \(storage)
-        COMMENT ON SCHEMA holdfast IS \(quoted(application.rawValue));
+        COMMENT ON SCHEMA holdfast IS \(application.rawValue.sqlLiteral);
         \(questions)
         \(permission == .file ? ServerFenceScript.functions + unmarking : permissionInSequences)
         \(answers(for: application, permission))
@@ -100,8 +100,6 @@ enum TableFenceScript {
     /// What subscribers of a publication of all tables need before they get the changes that a fence of the first release has published.
     static let forSubscribers =
         "CREATE SCHEMA holdfast; CREATE TABLE holdfast.closed (holder bigint PRIMARY KEY, at timestamptz)"
-
-    static func quoted(_ text: String) -> String { "'" + text.escaping(["'": "''"]) + "'" }
 
     /// The permission is in sequences, of which no transaction sees an old state, and which publications do not have.
     /// The tables are unlogged for the same reason. What a crash takes from `closed` is not missed: no command from
@@ -214,7 +212,7 @@ enum TableFenceScript {
                 RETURN NULL;
             END IF;
             RAISE EXCEPTION USING ERRCODE = 'read_only_sql_transaction',
-                MESSAGE = \(quoted("\(application) may not write here now")),
+                MESSAGE = \("\(application) may not write here now".sqlLiteral),
                 DETAIL = 'Its region does not hold the write lease, or this server has just started.',
                 HINT = 'Connect to the active region, which holdfast status shows.';
         END $$;

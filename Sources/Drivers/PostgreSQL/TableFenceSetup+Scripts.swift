@@ -73,7 +73,7 @@ extension TableFenceSetup {
         SET lock_timeout = '2s';
         SET \#(TableFenceScript.exemption);
         \#(failing(if: "pg_is_in_recovery()", "this server is a standby: run this in the active region"))
-        \#(failing(if: "(SELECT application FROM (\(obstacles)) o) <> \(TableFenceScript.quoted(application.rawValue))", "this database has the fence of another application: check its name"))
+        \#(failing(if: "(SELECT application FROM (\(obstacles)) o) <> \(application.rawValue.sqlLiteral)", "this database has the fence of another application: check its name"))
         """#
     }
 
@@ -94,7 +94,7 @@ extension TableFenceSetup {
         """#
 
     private static func failing(if condition: String, _ message: String) -> String {
-        "DO $$ BEGIN IF \(condition) THEN RAISE \(TableFenceScript.quoted(message)); END IF; END $$;"
+        "DO $$ BEGIN IF \(condition) THEN RAISE \(message.sqlLiteral); END IF; END $$;"
     }
 }
 

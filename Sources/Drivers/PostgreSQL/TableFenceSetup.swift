@@ -92,7 +92,7 @@ package struct TableFenceSetup: Sendable {
             let name = table.text("name") ?? ""
             do throws(PostgresFailure) {
                 // A table that a long transaction uses must not hold up the application meanwhile.
-                let statement = "SELECT holdfast.guard(\(TableFenceScript.quoted(name)))"
+                let statement = "SELECT holdfast.guard(\(name.sqlLiteral))"
                 _ = try connection.ask("\(start); \(statement)")
             } catch {
                 report("\(name) is not covered: \(error.message); run this command again")
@@ -121,7 +121,7 @@ package struct TableFenceSetup: Sendable {
     /// - Throws: why it is not marked.
     package func mark(for application: ApplicationID, operatedBy role: String) throws(PostgresFailure) {
         let connection = try PostgresConnection(place, until: .now + Self.timeLimit)
-        let (name, role) = (TableFenceScript.quoted(application.rawValue), TableFenceScript.quoted(role))
+        let (name, role) = (application.rawValue.sqlLiteral, role.sqlLiteral)
         try Self.run("'GRANT CONNECT ON DATABASE %I TO %I', current_database(), \(role)", on: connection)
         try Self.run(
             "'ALTER DATABASE %I SET \(TableFenceScript.marker) = %L', current_database(), \(name)",

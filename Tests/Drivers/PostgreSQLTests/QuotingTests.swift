@@ -24,7 +24,7 @@ struct QuotingTests {
     func socketsAndEncodedPasswordsMayHaveAnAtSign(text: String) throws { _ = try ConnectionString(text) }
 
     @Test func everyQuoteOfAnSQLLiteralIsDoubled() {
-        #expect(TableFenceScript.quoted(Self.value) == "'a''\u{301} \u{600}'''")
+        #expect(Self.value.sqlLiteral == "'a''\u{301} \u{600}'''")
     }
 
     @Test func aSettingStaysOneQuotedLine() {

@@ -108,7 +108,7 @@ struct BackupInventoryTests {
         #expect(problems(makeInventory(before + [backup(1, bytes: 50_000_000)]), BackupLimits()).isEmpty)
         #expect(
             problems(makeInventory(before + [backup(1, bytes: 49_000_000)]), BackupLimits())
-                == ["b1 is suspect: it has 49 MB, those before it 100 MB"]
+                == ["b1 is suspect: it has 49.0 MB, those before it 100.0 MB"]
         )
         #expect(problems(makeInventory(before + [backup(1, bytes: 49_000_000)]), BackupLimits(size: 40)).isEmpty)
         #expect(

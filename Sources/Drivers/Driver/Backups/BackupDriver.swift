@@ -80,11 +80,6 @@ extension Duration {
 }
 
 extension Int64 {
-    /// For display, in the unit with the fewest digits.
-    package var asSize: String {
-        let units = ["bytes", "kB", "MB", "GB", "TB"]
-        var (size, unit) = (self, 0)
-        while size >= 10_000, unit < units.count - 1 { (size, unit) = (size / 1000, unit + 1) }
-        return "\(size) \(units[unit])"
-    }
+    /// For display.
+    package var asSize: String { ByteText.atLeast(UInt64(clamping: self)) }
 }

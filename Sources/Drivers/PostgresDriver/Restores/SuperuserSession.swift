@@ -138,8 +138,3 @@ struct SuperuserSession: Sendable {
 extension [String] {
     var sqlArray: String { "ARRAY[\(map(\.sqlLiteral).joined(separator: ", "))]::text[]" }
 }
-
-extension String {
-    var sqlLiteral: String { "'\(escaping(["'": "''"]))'" }
-    var sqlIdentifier: String { "\"\(escaping(["\"": "\"\""]))\"" }
-}
