@@ -42,6 +42,27 @@ struct AmbiguityTests {
         #expect(isSet || plan.contains(/"Disk loss" is unclear.*20m.*1h/))
     }
 
+    @Test(arguments: [
+        "RTO: ~~8 hours~~ 2 hours", "RTO: ~~1 day~~ 2 hours", "RTO: ~~8 hours~~", "~~RTO: 8 hours~~", "RTO: ~8h~ 2h",
+        "RTO: <del>8 hours</del> 2 hours", "RTO: <s>1 day</s> 2 hours", "RTO: -8 hours- 2 hours",
+        "RTO: {--1d--}{++2h++}",
+        "RTO: **8 hours** 2 hours", "RTO: 8 hours, 2 hours", "RTO: 8 hours<br>2 hours", "RTO: 2 hours 90 minutes",
+        "RTO: 2 hours?", "RTO: 2h+", "RTO: 3 x 8 hours", "RTO: 8h + 30m", "RTO/RPO: ~~8h/1h~~",
+        "| Objective | Target |\n|-|-|\n| RTO | ~~8 hours~~ 2 hours |",
+    ])
+    func valueThatIsNotFullyUnderstoodStaysAGap(text: String) throws {
+        let plan = try draft("## Goals\n\(text)\n## Disk loss\n1. Swap").plan
+        #expect(try linted(plan).objectives.rto == nil)
+        #expect(
+            plan.contains(/The rto of .* is unclear, and is not set/) && !plan.contains("10h") && !plan.contains("26h")
+        )
+    }
+
+    @Test(arguments: ["RTO: 1h30m", "**RTO:** `1 hour 30 minutes`", "RTO = 90 minutes!", "RTO: < 1.5 hours."])
+    func valueInHarmlessMarkupIsTaken(text: String) throws {
+        #expect(try linted(draft("## Goals\n\(text)\n## Disk loss\n1. Swap").plan).objectives.rto == .seconds(5400))
+    }
+
     @Test(arguments: [("Incidents", "Billing automation incident"), ("障害シナリオ", "レジが動かない")])
     func entryAmongIncidentsGetsItsOwnScenario(chapter: String, title: String) throws {
         #expect(try draft("## \(chapter)\n\(incidents)### \(title)\n- Stop the till").summary.scenarios.count == 3)

@@ -5,7 +5,10 @@ struct StatedDuration {
     private(set) var range: Range<Int>
     private(set) var isUpperEnd: Bool = false
 
-    /// Words, numbers with their separators, and the punctuation that affects their meaning.
+    /// Of its last part.
+    private var unit: Duration
+
+    /// Words, numbers with their separators, and every symbol that is not known to leave their meaning alone.
     static func tokens(of text: String) -> [String] {
         var (tokens, rest): ([String], Substring) = ([], text.lowercased()[...])
         while let first = rest.first {
@@ -17,7 +20,9 @@ struct StatedDuration {
                 token = rest.prefix { $0.isLetter && $0.isEastAsian == first.isEastAsian }
             }
             rest = rest[token.endIndex...]
-            if first.isLetter || first.isNumber || "-–/().;>≥→".contains(first) { tokens.append(String(token)) }
+            if first.isLetter || first.isNumber || "–≥→".contains(first) || first.isASCII && !harmless.contains(first) {
+                tokens.append(String(token))
+            }
             if let plain = wide[first] { tokens.append(plain) }
         }
         return tokens
@@ -36,12 +41,13 @@ struct StatedDuration {
                 continue
             }
             let gap: String = tokens[last.range.upperBound..<next.range.lowerBound].joined(separator: " ")
-            let isSum: Bool = ["", "and", "und", "y", "et", "e"].contains(gap) && next.value < last.value
+            let isSum: Bool = ["", "and", "und", "y", "et", "e"].contains(gap) && next.value < last.unit
             guard isSum || spans.contains(gap) && next.value > last.value else {
                 found += [last, next]
                 continue
             }
             last.value = isSum ? last.value + next.value : next.value
+            last.unit = next.unit
             last.isUpperEnd = last.isUpperEnd || next.isUpperEnd || !isSum
             last.range = last.range.lowerBound..<index
             found.append(last)
@@ -66,6 +72,7 @@ struct StatedDuration {
             number * unit.seconds <= Self.maxSeconds
         else { return nil }
         (value, range) = (.seconds(Int((number * unit.seconds).rounded(.up))), start..<rest.startIndex)
+        self.unit = .seconds(Int(unit.seconds))
     }
 
     /// "1,440" and "1.440" mean different things in different countries, and are not read.
@@ -75,6 +82,8 @@ struct StatedDuration {
         return parts.count > 1 && parts[1].count == 3 ? nil : Double(parts.joined(separator: "."))
     }
 
+    /// Spaces, emphasis, quotes, links, and what separates a name from its value.
+    private static let harmless: Set<Character> = Set(" \t*_`'\"[]#|:,=<&!\\")
     /// Anything longer is a retention period.
     private static let maxSeconds: Double = 31 * 86_400
     private static let wide: [Character: String] = ["（": "(", "）": ")", "。": ".", "；": ";"]

@@ -222,7 +222,7 @@ struct ObjectiveReader {
         let spoken: [String] = before.joined(separator: " ").withoutAsides.split(separator: " ").map(String.init)
         let isPlain: Bool =
             spoken.allSatisfy(isNeutral) && durations.allSatisfy { $0.value == first.value } && first.value > .zero
-            && after.first?.first?.isNumber != true
+            && after.first?.first.map { $0.isLetter || "-–/().;".contains($0) } != false
             && !after.contains { Self.others.matches($0) || Self.reservations.matches($0) }
         let scope: StatedObjective.Scope =
             before.contains(where: Self.others.matches) && durations.count == 1 ? .other : isPlain ? .plain : .qualified
