@@ -267,10 +267,20 @@ let drivers: [Target] = [
     library(
         "Drivers/DriverFactory",
         [
-            "AgentFile", "CloudNativePGDriver", "CommandDriver", "ComposeDriver", "DatabaseKinds", "Domain", "Driver",
+            "AgentFile", "AgentState", "CloudNativePGDriver", "CommandDriver", "ComposeDriver", "DatabaseKinds",
+            "Domain", "Driver",
             "DumpDriver", "FileDriver", "HTTP", "Ports", "PostgresDriver", "RDSDriver",
         ],
         unoptimized
+    ),
+    // Stops the writes of an application: in the packet filter, inside its database, or with commands.
+    library(
+        "Drivers/Fences",
+        [
+            "AgentFile", "AgentState", "CLinux", "ConfigurationFile", "Domain", "Driver", "Host", "NFTables", "Ports",
+            "PostgreSQL", "PostgresDriver", logging,
+        ],
+        small
     ),
     // systemd units, Lambda, CloudFront, S3 content, CloudFormation and Kubernetes workloads.
     library(
@@ -291,14 +301,6 @@ let node: [Target] = [
     library("Node/Agent", ["AgentCore", "Domain", "Ports", logging], small),
     library("Node/StatusEndpoint", ["Domain", "HTTP", "Host", "Ports"], small),
     library(
-        "Node/Fences",
-        [
-            "AgentFile", "AgentState", "CLinux", "ConfigurationFile", "Domain", "Driver", "Host", "NFTables", "Ports",
-            "PostgreSQL", "PostgresDriver", "StatusEndpoint", logging,
-        ],
-        small
-    ),
-    library(
         "Node/Hooks",
         [
             "AgentFile", "CDriverScripts", "ConfigurationFile", "Cryptography", "Domain", "Driver", "DriverFactory",
@@ -310,7 +312,7 @@ let node: [Target] = [
         "Node/Checks",
         [
             "AWS", "AgentFile", "AgentState", "ConfigurationFile", "DNS", "Domain", "Driver", "DriverFactory", "HTTP",
-            "FileDriver", "Hooks", "Host", "Kubernetes", "ParameterDriver", "Ports", "PostgreSQL", "PostgresDriver",
+            "FileDriver", "Hooks", "Host", "Kubernetes", "ParameterDriver", "Ports",
             "ServiceDriver",
             "StatusEndpoint", nio, nioPosix,
         ],
@@ -327,7 +329,7 @@ let node: [Target] = [
             "Driver",
             "DriverFactory", "Evidence", "Fences", "FileDriver", "Hooks", "Host", "LineTransport", "ParameterDriver",
             "Ports",
-            "PostgresDriver", "Program", "ServiceDriver", "TLS", "TimeZones", arguments, logging,
+            "Program", "ServiceDriver", "TLS", "TimeZones", arguments, logging,
         ],
         unoptimized
     ),
@@ -522,13 +524,13 @@ let unitSuites: [Target] = [
     ),
     suite("Drivers/ComposeDriverTests", ["ComposeDriver", "TestSupport"]),
     suite("Drivers/DriverTests", ["Driver", "TestSupport"]),
+    suite("Drivers/FencesTests", ["Fences", "HostFixtures"]),
     suite("Drivers/ParameterDriverTests", ["ParameterDriver", "HostFixtures", "NetworkFixtures"]),
     suite("Drivers/PostgreSQLTests", ["PostgreSQL"]),
     suite("Drivers/PostgresDriverTests", ["PostgresDriver", "TestSupport"]),
     suite("Node/AgentTests", ["Agent", "LeaseFixtures", "TestSupport"]),
     suite("Node/ChecksTests", ["Checks", "HostFixtures", "NetworkFixtures", "Runbook"]),
     suite("Node/EvidenceTests", ["Evidence", "TestSupport"]),
-    suite("Node/FencesTests", ["Fences", "HostFixtures"]),
     suite("Node/HooksTests", ["Hooks", "HostFixtures"]),
     suite("Node/StatusEndpointTests", ["StatusEndpoint", "HostFixtures"]),
     suite("Control/ControllerTests", ["Controller", "InMemoryPorts", "TestSupport"]),

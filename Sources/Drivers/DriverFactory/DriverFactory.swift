@@ -1,4 +1,5 @@
 import AgentFile
+import AgentState
 import CloudNativePGDriver
 import CommandDriver
 import ComposeDriver
@@ -8,6 +9,7 @@ import DumpDriver
 import FileDriver
 import FoundationEssentials
 import HTTP
+import Ports
 import PostgresDriver
 import RDSDriver
 
@@ -30,9 +32,48 @@ extension DatabaseDefinition {
         if let cnpg { return CloudNativePG(database, on: cnpg) }
         return SelfHostedPostgres(database)
     }
+
+    /// `nil` unless its server runs on this host. `fenced` are the applications whose fences hold whether or not it runs.
+    package func makeSupervisor(named name: DatabaseName, environment: [String: String], fenced: Set<ApplicationID>)
+        -> (any DatabaseSupervisor)?
+    {
+        ServerSupervisor(ConfiguredDatabase(self, named: name, environment: environment), fenced: fenced)
+    }
+
+    /// What this host lacks for it, such as a program.
+    package func defects(named name: DatabaseName, environment: [String: String]) -> [String] {
+        ConfiguredDatabase(self, named: name, environment: environment).defects
+    }
+
+    /// It blocks. What the server does not answer now stays as in the `last` sample.
+    package func resources(named name: DatabaseName, environment: [String: String], after last: ServerResources)
+        -> ServerResources
+    {
+        var resources: ServerResources = last
+        resources.sample(at: name, self, in: environment)
+        return resources
+    }
+}
+
+extension ServerDefinition {
+    /// Closes the fence inside the server, for a process that has no running fence.
+    package func makeReadOnly(in directories: AgentDirectories) async throws(PortError) {
+        try await ServerFence.close(self, in: directories)
+    }
 }
 
 extension BackupDefinition {
+    /// `nil` unless Holdfast takes these backups of one database of a server.
+    package func subject(
+        named name: BackupName,
+        among databases: [DatabaseName: DatabaseDefinition],
+        environment: [String: String]
+    )
+        -> (any BackupSubject)?
+    {
+        ProtectedDatabase(of: self, named: name, among: databases, environment: environment)
+    }
+
     /// The driver for these backups, which have `name` in agent.yaml. Restores and profiles need its `databases`,
     /// and switches the `paths` that they must not replace.
     package func makeDriver(

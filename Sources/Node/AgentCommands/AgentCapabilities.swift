@@ -1,4 +1,3 @@
-import PostgresDriver
 import ParameterDriver
 import Fences
 import Checks
@@ -19,7 +18,7 @@ package struct AgentCapabilities: Sendable {
     /// Those of the file, and the agent's own for databases, backups, parameters and services.
     package let hooks: [HookName: HookDefinition]
     package let checks: LocalCheckRunner
-    package let supervisors: [ServerSupervisor]
+    package let supervisors: [any DatabaseSupervisor]
     package let roleResources: RoleResources
     package let fencedProjects: [FencedProject]
     package let scheduledBackups: [ScheduledBackup]
@@ -77,7 +76,7 @@ package struct AgentCapabilities: Sendable {
         resourceMonitor = ResourceMonitor(of: file.fencing.directories, databases: databases, environment: environment)
         let fenced: Set<ApplicationID> = Set((file.fencing.fences ?? [:]).filter(\.value.survivesServerStart).keys)
         supervisors = databases.compactMap { [environment] in
-            ServerSupervisor(ConfiguredDatabase($1, named: $0, environment: environment), fenced: fenced)
+            $1.makeSupervisor(named: $0, environment: environment, fenced: fenced)
         }
         checks = LocalCheckRunner(
             hooks: hooks,
@@ -176,7 +175,7 @@ package struct AgentCapabilities: Sendable {
     /// Logs what this host lacks of it.
     package func reportDefects(to logger: Logger) {
         for (name, database) in databases.sorted(by: { $0.key < $1.key }) {
-            for defect in ConfiguredDatabase(database, named: name, environment: environment).defects {
+            for defect in database.defects(named: name, environment: environment) {
                 logger.warning("\(defect)")
             }
         }

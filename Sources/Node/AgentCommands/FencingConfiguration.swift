@@ -1,3 +1,4 @@
+import DriverFactory
 import Fences
 import AgentState
 import ConfigurationFile
@@ -6,7 +7,6 @@ import FoundationEssentials
 import Host
 import Logging
 import Ports
-import PostgresDriver
 
 /// The part of agent.yaml that says what to close, and where the leases are.
 ///
@@ -114,7 +114,7 @@ extension FencingConfiguration {
             ?? (try? AgentConfiguration.read(path) { $0 })
         for (name, database) in (try? file?.databaseDefinitions) ?? [:] {
             guard let server = database.server, server.application == application else { continue }
-            do throws(PortError) { try await ServerFence.close(server, in: directories) } catch {
+            do throws(PortError) { try await server.makeReadOnly(in: directories) } catch {
                 log.error(
                     "a server was not made read-only",
                     metadata: ["database": "\(name)", "reason": "\(error.message)"]

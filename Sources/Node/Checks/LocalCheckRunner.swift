@@ -8,7 +8,6 @@ import Domain
 import FileDriver
 import HTTP
 import Ports
-import PostgresDriver
 
 /// Runs all kinds of checks that agents know.
 package struct LocalCheckRunner: CheckRunner {
@@ -19,14 +18,14 @@ package struct LocalCheckRunner: CheckRunner {
     private let databases: [DatabaseName: any DatabaseDriver]
     let backups: [BackupName: BackupSet]
     private let scheduledBackups: [BackupName]
-    let protectedDatabases: [ProtectedDatabase]
+    let protectedDatabases: [any BackupSubject]
     /// For how long a backup may stop each application.
     private let pauses: [ApplicationID: Duration]
     var coverage: BackupCoverage = .shared
     let services: [ServiceName: ServiceDefinition]
     let parameters: [ParameterName: ParameterDefinition]
     private let replicas: [Replica]
-    private let supervisors: [ServerSupervisor]
+    private let supervisors: [any DatabaseSupervisor]
     let serials = KnownSerials()
     private(set) var status: StatusServer?
     private(set) var cluster: String?
@@ -49,7 +48,7 @@ package struct LocalCheckRunner: CheckRunner {
         services: [ServiceName: ServiceDefinition] = [:],
         parameters: [ParameterName: ParameterDefinition] = [:],
         replicas: [Replica] = [],
-        supervisors: [ServerSupervisor] = [],
+        supervisors: [any DatabaseSupervisor] = [],
         directories: AgentDirectories? = nil,
         environment: [String: String] = [:],
         dialer: Dialer = Dialer()
@@ -64,7 +63,7 @@ package struct LocalCheckRunner: CheckRunner {
         }
         scheduledBackups = backups.filter { $0.value.take?.every != nil }.keys.sorted()
         protectedDatabases = backups.sorted { $0.key < $1.key }.compactMap {
-            ProtectedDatabase(of: $0.value, named: $0.key, among: databases, environment: environment)
+            $0.value.subject(named: $0.key, among: databases, environment: environment)
         }
         pauses = backups.values.reduce(into: [:]) { pauses, backup in
             guard let application = backup.take?.application, let compose = backup.compose, compose.stopsServices
@@ -159,7 +158,7 @@ package struct LocalCheckRunner: CheckRunner {
     /// A symptom for each database that Holdfast backs up, and that its server no longer has. `nil` asks all servers.
     package func missingDatabases(of server: DatabaseName? = nil) async -> [Symptom] {
         var symptoms: [Symptom] = []
-        for database in protectedDatabases where server == nil || database.server.name == server {
+        for database in protectedDatabases where server == nil || database.serverName == server {
             if let symptom = await database.symptom() { symptoms.append(symptom) }
         }
         return symptoms

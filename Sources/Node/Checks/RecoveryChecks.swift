@@ -89,7 +89,7 @@ extension LocalCheckRunner {
     /// Intact backups are not enough: the next one needs its database.
     func checkBackupsAndSource(_ check: AssignedCheck) async -> Observation {
         let name: String? = check.with["backup"]?.scalarText
-        let source: ProtectedDatabase? = protectedDatabases.first { $0.backups.rawValue == name }
+        let source: (any BackupSubject)? = protectedDatabases.first { $0.backups.rawValue == name }
         async let missing: RecoveryFinding? = source?.finding(of: check.check)
         var observation: Observation = await checkBackups(check)
         if let finding = await missing { observation.findings = (observation.findings ?? []) + [finding] }

@@ -253,7 +253,7 @@ actor AgentReload {
     }
 
     private func makeAudits() -> [ApplicationID: FenceAudit] {
-        let guarding = FenceAudit.Guarding(parts.status, log: logger)
+        let guarding = FenceAudit.Guarding(log: logger) { [status = parts.status] in status.leaseHolder(of: $0) }
         return fences.reduce(into: [:]) { audits, fence in
             let application = fence.description.application
             audits[application] = present.fencing.fences?[application].map {

@@ -1,5 +1,6 @@
 import AgentFile
 import Domain
+import Driver
 import Glibc
 import Host
 import Ports
@@ -11,7 +12,7 @@ import Synchronization
 ///
 /// Checks pass their results through ``annotate(_:of:)``. Each failure makes one ``examine(mayRestart:report:)`` due, which may take
 /// longer than a check.
-package final class ServerSupervisor: Sendable {
+package final class ServerSupervisor: DatabaseSupervisor {
     private struct State {
         var policy = RestartPolicy()
         /// Its faults are not reported: a standby that is down is no reason for a move.
@@ -76,7 +77,6 @@ package final class ServerSupervisor: Sendable {
 
     // MARK: Checks
 
-    /// The result of a check of this database, with what its host shows.
     package func annotate(_ observation: Observation, of check: AssignedCheck) async -> Observation {
         // Only an answer has figures of its own. The clients of a hung server use up its connections, so that is examined.
         let isExhausted: Bool =
@@ -170,14 +170,8 @@ package final class ServerSupervisor: Sendable {
 
     // MARK: Recovery
 
-    /// Whether ``examine(mayRestart:report:)`` has work.
     package var isDue: Bool { state.withLock { !$0.isExamining && ($0.isRestartDue || $0.unreadHalt != nil) } }
 
-    /// Samples the server once, and restarts it if the policy says so.
-    ///
-    /// - Parameters:
-    ///   - mayRestart: whether this host holds the application's write lease, which a standby does not need.
-    ///   - report: receives a line for the log about each restart.
     package func examine(mayRestart: @Sendable () -> Bool, report: @Sendable (String) -> Void) async {
         guard !state.withLock({ exchange(&$0.isExamining, with: true) }) else { return }
         defer { state.withLock { $0.isExamining = false } }

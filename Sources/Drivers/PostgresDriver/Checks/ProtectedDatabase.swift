@@ -1,20 +1,21 @@
 import AgentFile
 import Domain
+import Driver
+import Host
 import Ports
 import PostgreSQL
-import PostgresDriver
 
 /// A PostgreSQL database whose backups Holdfast takes. Checks of its server log in to another one, and pass without it.
 ///
 /// Its absence is a symptom and a finding, not a failed check. Those count only in the active region, start no failover
 /// to a standby that has replayed the drop, and refuse no restore.
-struct ProtectedDatabase: Sendable {
-    let backups: BackupName
-    let server: ConfiguredDatabase
+package struct ProtectedDatabase: BackupSubject {
+    package let backups: BackupName
+    private let server: ConfiguredDatabase
     private let name: String
 
     /// `nil` for any other backups.
-    init?(
+    package init?(
         of backup: BackupDefinition,
         named backups: BackupName,
         among databases: [DatabaseName: DatabaseDefinition],
@@ -28,12 +29,14 @@ struct ProtectedDatabase: Sendable {
         server = ConfiguredDatabase(definition, named: replaced, environment: environment)
     }
 
-    func symptom() async -> Symptom? {
+    package var serverName: DatabaseName { server.name }
+
+    package func symptom() async -> Symptom? {
         guard await isMissing() else { return nil }
         return Symptom(.database(server.name), .outage, summary: "\(name) does not exist", evidence: [remedy])
     }
 
-    func finding(of check: CheckID) async -> RecoveryFinding? {
+    package func finding(of check: CheckID) async -> RecoveryFinding? {
         guard await isMissing() else { return nil }
         let evidence: String = "the database \(name) does not exist in \(server.name), so it cannot be backed up"
         return RecoveryFinding(.backupsFailing, check.rawValue, evidence, remedy: remedy)

@@ -1,5 +1,4 @@
 import PostgresDriver
-import StatusEndpoint
 import AgentFile
 import AgentState
 import Domain
@@ -31,11 +30,11 @@ package actor FenceAudit {
 
     /// What the audit of a running agent needs to stop a split brain.
     package struct Guarding: Sendable {
-        let status: StatusServer
+        let leaseHolder: @Sendable (ApplicationID) -> LeaseHolderStatus?
         let log: Logger
 
-        package init(_ status: StatusServer, log: Logger) {
-            (self.status, self.log) = (status, log)
+        package init(log: Logger, leaseHolder: @escaping @Sendable (ApplicationID) -> LeaseHolderStatus?) {
+            (self.leaseHolder, self.log) = (leaseHolder, log)
         }
     }
 
@@ -110,10 +109,10 @@ package actor FenceAudit {
 
     /// Sets up, upgrades and completes the fence inside the managed servers. Not to be called again before it has returned.
     package func maintain() async {
-        let (application, status): (ApplicationID, StatusServer?) = (fence.description.application, guarding?.status)
+        let (application, guarding): (ApplicationID, Guarding?) = (fence.description.application, guarding)
         for index in servers.indices {
             guard let managed = servers[index].managed else { continue }
-            servers[index].gaps = await managed.maintain { status?.leaseHolder(of: application)?.fencedSince != nil }
+            servers[index].gaps = await managed.maintain { guarding?.leaseHolder(application)?.fencedSince != nil }
         }
     }
 
@@ -217,8 +216,8 @@ extension FenceAudit.Guarding {
             context: context
         )
         guard let operation, let application = database.server?.application else { return nil }
-        return SplitBrainGuard(operation) { [status] in
-            guard let holder = status.leaseHolder(of: application), holder.epoch > 0 else { return .undecided }
+        return SplitBrainGuard(operation) { [leaseHolder] in
+            guard let holder = leaseHolder(application), holder.epoch > 0 else { return .undecided }
             guard let since = holder.fencedSince else {
                 return holder.leaseEnd == nil && !holder.failsOpen ? .undecided : .holdsLease
             }
