@@ -43,7 +43,8 @@ package struct ServerSettings: Sendable {
                     AND setdatabase IN (0, (SELECT oid FROM pg_database WHERE datname = current_database())))
             AND (category IN (SELECT category FROM pg_settings WHERE name IN ('search_path', 'DateStyle', 'local_preload_libraries',
                     'gin_fuzzy_search_limit', 'array_nulls', 'transform_null_equals', 'ignore_checksum_failure'))
-                OR name IN ('fsync', 'full_page_writes', 'wal_level', 'ssl', 'exit_on_error', 'temp_file_limit', 'track_commit_timestamp'))
+                OR name IN ('fsync', 'full_page_writes', 'wal_level', 'ssl', 'exit_on_error', 'temp_file_limit',
+                    'track_commit_timestamp', 'track_counts'))
             AND name !~ '^(transaction_(read_only|isolation|deferrable)$|default_transaction_read_only$|vacuum_|gin_pending|jit_|dynamic_library_path$|client_encoding$)'
         """
 }
