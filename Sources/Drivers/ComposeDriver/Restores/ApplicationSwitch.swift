@@ -233,7 +233,7 @@ struct ApplicationSwitch: Sendable {
         try await docker.run(["commit", container.id, image])
         let changes: [String] = (try? await docker.lines(["diff", container.id])) ?? []
         let service: Deployment.Service? = record.manifest.deployment.services.first { $0.name == container.service }
-        guard let path = service?.unsavedData(among: changes) else { return }
+        guard let path = service?.unsavedData(among: changes).first?.place else { return }
         copy.context.print(
             "warning: \(path) of \(container.service) is not on a volume, so an undo will not bring it back; it is kept in the image \(image)"
         )

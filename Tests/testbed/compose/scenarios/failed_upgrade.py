@@ -17,7 +17,7 @@ def run(servers: Servers) -> None:
     host = blog.inside("web", "cat /etc/hostname")
     blog.inside("web", "echo notes >/notes.db")
     blog.shell("docker stop blog-db-1; echo 14 >/var/lib/docker/volumes/blog_database/_data/PG_VERSION; docker start blog-db-1")
-    [image] = re.findall(r"kept in the image (\S+)", plan.run(*plan.restore).text)
+    [image] = re.findall(r"warning: /notes.db of web .* kept in the image (\S+)", plan.run(*plan.restore).text)
     expect(blog.read() == [1], "the backup is restored without an override")
     expect(blog.inside("web", "cat /etc/hostname") == host, "the generated host name is kept")
     expect(blog.shell(f"docker run --rm {image} cat /notes.db") == "notes\n", "the image has the file")
