@@ -51,20 +51,26 @@ struct MongoDBHost: DumpedServer {
 
     func missingProgram() async throws(PortError) -> String? { try await restored.client.missingProgram() }
 
-    func state() async throws(PortError) -> ServerState {
+    func state() async throws(PortError) -> ServerState { try await observe().state }
+
+    /// `nil` unless it is up.
+    private func runningServer() async throws(PortError) -> MongoDBServer.Description? { try await observe().server }
+
+    /// Each question starts a shell, which takes up to a second.
+    private func observe() async throws(PortError) -> (state: ServerState, server: MongoDBServer.Description?) {
         let data: Directory = site.places.production
         var client: MongoDBServer = try production()
         if site.isInUse(data) == false { client.connectTimeout = 500 }
         switch try await client.describe() {
-        case .failure(let failure) where failure.stage == .connecting: return .down
+        case .failure(let failure) where failure.stage == .connecting: return (.down, nil)
         case .failure(let failure):
             guard site.isInUse(data) != false else { throw mismatch }
-            return .refusesLogin(failure.message)
+            return (.refusesLogin(failure.message), nil)
         case .success(let server):
             guard site.isInUse(data) != false, TextFile.read("\(data)/mongod.lock")?.trimmed == "\(server.pid)" else {
                 throw mismatch
             }
-            return .up
+            return (.up, server)
         }
     }
 
@@ -76,8 +82,10 @@ struct MongoDBHost: DumpedServer {
     }
 
     func isReplica() async throws(PortError) -> Bool {
-        try await requireProduction()
-        let server: MongoDBServer.Description = try await production().description()
+        guard let server = try await runningServer() else {
+            try await requireProduction()
+            throw PortError(.unavailable, "the server at \(address) has only just started")
+        }
         return !server.isWritable && server.members.count > 1
     }
 
@@ -86,7 +94,7 @@ struct MongoDBHost: DumpedServer {
     // MARK: The copy
 
     func load(_ dump: BackupStream) async throws(PortError) -> [String: String] {
-        let details: [String: String] = await currentDetails()
+        let details: [String: String] = details(updatedBy: try? await runningServer())
         let layout: [String] = details["layout"]?.split(separator: " ").map { String($0) } ?? []
         let options: [String] = layout.filter { !site.control.options.contains($0) } + site.control.options
         try await restored.load(dump, options: options, moment: moment, compatibility: details["compatibility"])
@@ -110,19 +118,12 @@ struct MongoDBHost: DumpedServer {
     }
 
     func findings() async throws(PortError) -> [RecoveryFinding] {
-        var lost: [String] = []
-        let present: String? = try await restored.client.description().compatibility
-        if let wanted = await currentDetails()["compatibility"], wanted != present {
+        let server: MongoDBServer.Description? = try? await runningServer()
+        var lost: [String] = server?.parameters ?? []
+        if let wanted = details(updatedBy: server)["compatibility"],
+            try await restored.client.description().compatibility != wanted
+        {
             lost.append("featureCompatibilityVersion")
-        }
-        if (try? await state()) == .up {
-            let body: String = """
-                const names = [], query = {find: 'clusterParameters', readConcern: {level: 'local'}};
-                if (!run(admin, {isMaster: 1}).ismaster) return names;
-                for (const one of run(server.getDB('config'), query).cursor.firstBatch) names.push(one._id);
-                return names;
-                """
-            lost += try await production().ask(body) as [String]
         }
         return inconsistency
             + lost.map {
@@ -180,15 +181,14 @@ struct MongoDBHost: DumpedServer {
 
     /// The other members would keep their data, and one of them would become the primary.
     func exchangeObstacle() async throws(PortError) -> String? {
-        let members: [Substring] = await currentDetails()["members"]?.split(separator: " ") ?? []
+        let server: MongoDBServer.Description? = try await runningServer()
+        let members: [Substring] = details(updatedBy: server)["members"]?.split(separator: " ") ?? []
         if members.count > 1 {
             return
                 "its replica set has \(members.count) members, and a switch replaces only this one; remove the others with rs.remove(), and add them again afterwards"
         }
-        guard try await state() == .up else { return nil }
-        let (server, data): (MongoDBServer.Description, Directory) = (
-            try await production().description(), site.places.production
-        )
+        guard let server else { return nil }
+        let data: Directory = site.places.production
         let inner: String? = server.files.first { path in
             [Directory(resolving: path), Directory(normalizing: path)].contains { $0 != data && data.contains($0) }
         }
@@ -224,15 +224,13 @@ struct MongoDBHost: DumpedServer {
 
     private func reach(_ side: ServerSide) async throws(PortError) -> MongoDBServer {
         guard side == .copy else { return try production() }
-        try await restored.start()
+        if site.isInUse(site.places.restored) != true { try await restored.start() }
         return restored.client
     }
 
     /// A server that is down, or whose set is not initiated, says nothing about its members.
-    private func currentDetails() async -> [String: String] {
-        guard (try? await state()) == .up, let server = try? await production().description() else {
-            return site.details
-        }
+    private func details(updatedBy server: MongoDBServer.Description?) -> [String: String] {
+        guard let server else { return site.details }
         var details: [String: String] = Self.details(of: server)
         if server.isReplicated, server.members.isEmpty { details["members"] = nil }
         return site.details.merging(details) { $1 }

@@ -182,18 +182,19 @@ struct MongoDBCopy: Sendable {
     {
         try await process.create(options: options, owner: owner)
         try await start()
-        // Since 7.1, it builds no index with less than 500 MB free. The restore watches the disk itself.
-        let lifting: String = "return !!run(admin, {setParameter: 1, indexBuildMinAvailableDiskSpaceMB: 0}).ok;"
-        let _: Result<Bool, MongoDBServer.Failure> = try await client.attempt(lifting)
-        // A version that this server does not support stays a finding. Since 7.0, the command must be confirmed.
-        let lowering: String = """
+        // Since 7.1, it builds no index with less than 500 MB free; the restore watches the disk itself. A compatibility
+        // version that it does not support stays a finding.
+        let preparation: String = """
+            try { run(admin, {setParameter: 1, indexBuildMinAvailableDiskSpaceMB: 0}); } catch (error) {}
+            if (argument.length === 0) return true;
             const command = {setFeatureCompatibilityVersion: argument[0]};
             if (parseInt(run(admin, {buildInfo: 1}).version) >= 7) command.confirm = true;
             return !!run(admin, command).ok;
             """
-        if let compatibility {
-            let _: Result<Bool, MongoDBServer.Failure> = try await client.attempt(lowering, argument: [compatibility])
-        }
+        let _: Result<Bool, MongoDBServer.Failure> = try await client.attempt(
+            preparation,
+            argument: [compatibility].compactMap(\.self)
+        )
         var flags: [String] = ["--archive", "--bypassDocumentValidation"]
         // A document that is deleted and inserted again during a dump is in it twice. Only duplicates are ever skipped.
         if moment == .idle { flags.append("--stopOnError") }

@@ -31,6 +31,8 @@ package struct MongoDBServer: Sendable {
         let layout: [String]
         /// The keys, certificates and directories that it needs in order to start.
         let files: [String]
+        /// The cluster parameters that are set. No dump has them.
+        let parameters: [String]
         /// Why no dump brings it back.
         let obstacle: String?
     }
@@ -112,11 +114,12 @@ package struct MongoDBServer: Sendable {
             const files = [options.config, (options.security || {}).keyFile, tls.certificateKeyFile, tls.PEMKeyFile, tls.CAFile,
                 tls.CRLFile, tls.clusterFile, tls.clusterCAFile, log.replace(/[^\\/]*$/, '')].filter(Boolean);
             const features = hello.ismaster && !obstacle ? run(admin, {getParameter: 1, featureCompatibilityVersion: 1}) : {};
-            const members = [];
+            const members = [], parameters = [], query = {find: 'clusterParameters', readConcern: {level: 'local'}};
+            if (hello.ismaster && !obstacle) for (const one of run(server.getDB('config'), query).cursor.firstBatch) parameters.push(one._id);
             if (hello.setName) for (const member of run(admin, {replSetGetConfig: 1}).config.members) members.push(member.host);
             return {version: status.version, pid: Number(status.pid), isReplicated: !!(hello.setName || hello.isreplicaset),
                 members: members, isWritable: !!hello.ismaster, layout: layout, files: files, obstacle: obstacle,
-                compatibility: (features.featureCompatibilityVersion || {}).version};
+                parameters: parameters, compatibility: (features.featureCompatibilityVersion || {}).version};
             """
         )
     }

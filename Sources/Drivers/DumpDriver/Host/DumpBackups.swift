@@ -94,8 +94,9 @@ package struct DumpBackups: BackupDriver {
 
     package func profileProduction() async throws(PortError) -> DataProfile? {
         let server: any DumpedServer = await production()
-        guard try await server.state() != .down else { return nil }
-        try await server.requireProduction()
+        let state: ServerState = try await server.state()
+        guard state != .down else { return nil }
+        if state != .up { try await server.requireProduction() }
         return try await server.profile(of: .production)
     }
 
