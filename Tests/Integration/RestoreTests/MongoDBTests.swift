@@ -60,6 +60,11 @@ struct MongoDBTests {
             await host.fail("restore --copy a", with: "would remove the database new")
             try await js(#"db.getSiblingDB("new").dropDatabase()"#, on: host)
             try await host.succeed("restore --copy a")
+            // The copy has the older password, without which its set cannot be initiated.
+            try await js(#"db.getSiblingDB("admin").changeUserPassword("boss", "newer")"#, on: host)
+            try await host.sh("mv secret older; echo newer >secret")
+            await host.fail("switch --copy a", with: "cannot log in")
+            try await host.sh("cp older secret")
             try await host.succeed("switch --copy a")
             #expect(try await js(TestedMongoDB.read, on: host) == "good")
             #expect(
@@ -69,10 +74,14 @@ struct MongoDBTests {
             let features: String =
                 "db.adminCommand({getParameter: 1, featureCompatibilityVersion: 1}).featureCompatibilityVersion"
             #expect(try await js("print(\(features).version)", on: host) == "7.0")
+            try await host.sh("echo newer >secret")
             try await host.succeed("undo --copy a")
+            try await js(#"db.getSiblingDB("admin").changeUserPassword("boss", " a$b\"c: #d\\")"#, on: host)
+            try await host.sh("cp older secret")
             #expect(try await js(TestedMongoDB.read, on: host) == "bad")
 
             try await host.succeed("discard --copy a --delete-kept")
+            try await host.succeed("take")
             try await host.succeed("restore --copy a")
             try await js(#"rs.add({host: "127.0.0.1:1", priority: 0, votes: 0})"#, on: host)
             await host.fail("switch --copy a", with: "its replica set has 2 members")
