@@ -207,8 +207,8 @@ let drivers: [Target] = [
         "Drivers/PostgresDriver",
         [
             "AWS", "AgentFile", "AgentState", "BackupStorage", "CDriverScripts", "CLinux", "ConfigurationFile",
-            "Cryptography", "Domain",
-            "Driver", "HTTP", "Host", "Logs", "Ports", "PostgreSQL",
+            "Cryptography", "Domain", "Driver", "DumpDriver", "HTTP", "Host", "Logs", "Ports", "PostgreSQL",
+            "PostgresEngine",
         ],
         small
     ),
@@ -233,8 +233,7 @@ let drivers: [Target] = [
         "Drivers/FileDriver",
         [
             "AgentFile", "AgentState", "BackupStorage", "CDriverScripts", "CLinux", "Domain", "Driver", "HTTP", "Host",
-            "Ports", "TLS",
-            nio, nioPosix,
+            "Ports", "SQLite", "TLS", nio, nioPosix,
         ],
         small
     ),
