@@ -197,8 +197,6 @@ struct MongoDBHost: DumpedServer {
 
     /// A dump lacks the configuration of the set. It is initiated again only if it is known to have had no other member.
     func resume(_ context: StepContext) async throws(PortError) {
-        // Without a login, nothing shows that it takes writes.
-        try await requireProduction()
         let server: MongoDBServer = try production()
         try await context.wait(.server, within: .seconds(120)) { () async throws(PortError) -> String? in
             let now: MongoDBServer.Description = try await server.description()

@@ -129,14 +129,10 @@ struct ServerExchange: ServerSwitch {
     private func start(_ context: StepContext) async throws(PortError) {
         if site.isInUse(data) != true { try await run(site.control.start, as: "start") }
         try await context.wait(.server, within: .seconds(900)) { () async throws(PortError) -> String? in
-            let state: ServerState = try await server.state()
-            if case .refusesLogin = state {
-                context.print(
-                    "warning: the server refuses Holdfast's login; update \(site.setting).\(type(of: server).advice.login)"
-                )
-            }
-            return state == .down ? "waiting for the server at \(server.address)" : nil
+            try await server.state() == .down ? "waiting for the server at \(server.address)" : nil
         }
+        // Without a login, nothing shows that it serves the data.
+        try await server.requireProduction()
         try await server.resume(context)
     }
 
