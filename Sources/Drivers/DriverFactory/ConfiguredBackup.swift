@@ -56,6 +56,17 @@ package enum ServerDiscovery {
 
     /// `settings` are the keys that the operator has given.
     package static func find(_ key: String, settings: [String: String]) async throws(PortError) -> FoundServer {
+        try await section(key, settings: settings).discover()
+    }
+
+    /// As `DatabaseKind.prepare`.
+    package static func prepare(_ key: String, _ found: FoundServer, enablingLog: Bool) async throws(PortError)
+        -> [String]
+    {
+        try await section(key, settings: found.settings).prepare(found, enablingLog: enablingLog)
+    }
+
+    private static func section(_ key: String, settings: [String: String]) throws(PortError) -> any DatabaseKind {
         guard let kind = DatabaseKinds.all.first(where: { $0.key == key }),
             let section = try? JSONDecoder().decode(kind, from: JSONEncoder().encode(settings))
         else {
@@ -65,6 +76,6 @@ package enum ServerDiscovery {
             )
         }
         try section.validate(at: key)
-        return try await section.discover()
+        return section
     }
 }

@@ -38,7 +38,7 @@ enum DumpLosses {
             code: .rowsOmitted,
             query: "\(tables) WHERE engine IN ('FEDERATED', 'CONNECT', 'SPIDER', 'S3')",
             remedy: "back it up separately"
-        ) { "dumps omit the rows of \($0), which are stored elsewhere" },
+        ) { "backups omit the rows of \($0), which are stored elsewhere" },
         Loss(code: .rowsOmitted, query: "\(tables) WHERE engine = 'MEMORY'", remedy: "InnoDB keeps them") {
             "the MEMORY table \($0) can lose its rows in a restore"
         },
@@ -74,7 +74,8 @@ enum DumpLosses {
         }
         let own: String = SQL.isOwn()
         let conditions: KeyValuePairs<String, String> = [
-            "it is older than MariaDB 10.5 or MySQL 8": "NOT \(flavor.isMariaDB) AND @@version NOT RLIKE '^[89][.]'",
+            "it is older than MariaDB 10.5 or MySQL 8":
+                "NOT \(flavor.isMariaDB) AND @@version NOT RLIKE '^([89]|[2-9][0-9])[.]'",
             "sql_select_limit would truncate a dump": "@@GLOBAL.sql_select_limit < ~0",
             "it has files outside its data directory":
                 "CONCAT_WS('', @@innodb_data_home_dir, @@innodb_log_group_home_dir, @@innodb_undo_directory) NOT RLIKE '^([.]/)*$' OR @@innodb_data_file_path LIKE '%/%'",

@@ -5,7 +5,7 @@ import DumpDriver
 import Host
 import Ports
 
-/// The private server into which a dump is loaded.
+/// The private server on a restored copy.
 struct MySQLCopy: Sendable {
     let process: PrivateServer
     let client: MySQLServer
@@ -54,26 +54,33 @@ struct MySQLCopy: Sendable {
         try await start()
     }
 
-    func start() async throws(PortError) {
+    /// `options` apply to this start only.
+    func start(adding options: [String] = []) async throws(PortError) {
         let fixed: [String] = [
             "--socket=\(socket)", "--pid-file=\(process.runDirectory)/pid", "--skip-networking", "--skip-slave-start",
             "--skip-log-bin", "--event-scheduler=OFF", "--skip-symbolic-links", "--loose-mysqlx=OFF",
             "--secure-file-priv=\(process.runDirectory)", "--max-allowed-packet=1G",
             "--innodb-flush-log-at-trx-commit=0",
+            // Since 8.4, MySQL keeps such foreign keys, but by default creates none.
+            "--loose-restrict-fk-on-non-standard-key=OFF",
         ]
         // The errors from 2000 are the client's own. Any other answer comes from the server.
         let probe: String = "! \(ShellText.line(client.session(["--execute=DO 0"]))) 2>&1 | grep -q 'ERROR 20'"
-        try await process.start([flavor.server, "--no-defaults"], adding: fixed, probe: probe)
+        try await process.start([flavor.server, "--no-defaults"], adding: fixed + options, probe: probe)
     }
 
-    /// Loads a dump of a whole server. The dump's passwords are unknown, so the server then runs without its grant tables.
-    /// A `version` of another release series is upgraded.
+    /// Loads a dump of a whole server of that version.
     func loadServer(_ dump: BackupStream, version: String? = nil) async throws(PortError) {
         // The dump does not say which tables were created without it.
         try await client.rows("SET GLOBAL innodb_strict_mode = OFF")
         // A view on another view needs that view's definer (error 1449). The dump has the accounts before the views.
         try await load(dump, through: ["sed", "0,/\(Self.viewStart)/s//FLUSH PRIVILEGES; &/"])
         try await process.stop()
+        try await startWithoutGrants(upgradingFrom: version)
+    }
+
+    /// The passwords of a restored server are unknown. A `version` of another release series is upgraded.
+    func startWithoutGrants(upgradingFrom version: String?) async throws(PortError) {
         try await process.write(
             "options",
             (try await process.options() + ["--skip-grant-tables"]).joined(separator: "\n")

@@ -4,14 +4,14 @@ import ConfigurationFile
 import Domain
 import Driver
 import DumpDriver
-import FileDriver
-import Host
 import Ports
 
-/// The MariaDB or MySQL server on this host that a set of dumps belongs to. The defaults are Debian's.
+/// The MariaDB or MySQL server on this host that a set of backups belongs to. The defaults are Debian's.
 package struct MySQLDefinition: DatabaseKind {
     /// Where queries run, and what a dump replaces unless it is of the whole server.
     var database: String?
+    /// How Holdfast takes backups: `dump`, or `physical`.
+    var method: String?
     var socket: ConfiguredPath?
     /// An option file with an administrator's login; `nil` for root without a password.
     var defaultsFile: ConfiguredPath?
@@ -22,7 +22,7 @@ package struct MySQLDefinition: DatabaseKind {
     var serverOptions: [String]?
 
     private enum CodingKeys: String, CodingKey {
-        case database, socket, data, stop, start, user
+        case database, method, socket, data, stop, start, user
         case defaultsFile = "defaults_file"
         case serverOptions = "server_options"
     }
@@ -38,6 +38,7 @@ package struct MySQLDefinition: DatabaseKind {
 
     package var address: String { socket?.path ?? Self.usualSocket }
     package var subject: String? { database }
+    package var takesPhysicalBackups: Bool { method == "physical" }
 
     package var control: ServerControl {
         let path: String = data?.path ?? "/var/lib/mysql"
@@ -53,6 +54,9 @@ package struct MySQLDefinition: DatabaseKind {
 
     package func validate(at key: String) throws(PortError) {
         try control.validate(at: key)
+        guard ["dump", "physical"].contains(method ?? "dump") else {
+            throw PortError(.rejected, "\(key).method: write physical or dump")
+        }
         if let database, database.isEmpty || Self.systemDatabases.contains(database) {
             throw PortError(.rejected, "\(key).database: name the application's database, or remove it")
         }
@@ -62,27 +66,5 @@ package struct MySQLDefinition: DatabaseKind {
 
     package static func details(of backup: ResticBackup) -> [String: String]? {
         backup[key].map { ["version": $0, "covers": MySQLHost.optionalKinds.joined(separator: " ")] }
-    }
-
-    package func discover() async throws(PortError) -> FoundServer {
-        let server: MySQLServer = MySQLHost(self, at: .discovering(self)).production
-        let query: String = """
-            SELECT TRIM(TRAILING '/' FROM @@datadir); SELECT @@pid_file;
-            SELECT schema_name FROM information_schema.schemata WHERE \(SQL.isOwn("schema_name")) ORDER BY 1
-            """
-        let values: [String] = try await server.values(query)
-        guard values.count >= 2,
-            let pid = TextFile.read(values[1].hasPrefix("/") ? values[1] : "\(values[0])/\(values[1])")?.trimmed,
-            let process = ServerProcess(at: Directory(path: "/proc/\(pid)")),
-            process.directory == Directory(resolving: values[0]).path
-        else { throw ServerProcess.absence(serving: values.first ?? address) }
-        let admin: [String] = [server.flavor.isMariaDB ? "mariadb-admin" : "mysqladmin"] + server.login
-        let stop: [String] = ["sh", "-c", #"! "$0" "$@" ping || "$0" "$@" shutdown"#] + admin
-        let owner: String = Directory(resolving: values[0]).ownerName ?? control.owner
-        return FoundServer(
-            databases: Array(values.dropFirst(2)),
-            settings: ["data": values[0], "user": owner],
-            commands: await process.control(stop: stop, options: ["--user=\(owner)"])
-        )
     }
 }

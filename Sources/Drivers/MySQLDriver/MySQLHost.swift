@@ -95,13 +95,24 @@ struct MySQLHost: DumpedServer {
 
     func dump(_ save: DumpSaver) async throws(PortError) -> DumpRecord {
         try await requirePlainLogin()
-        return try await production.patient.dump(save, remedy: otherLogin)
+        // In a dump, binary data takes twice its size.
+        let size: Int64 = try await dataSize()
+        let hasSpace: Bool = PortError.reason { try data.siblingSpace.require(size * 2) } == nil
+        return try await production.patient.dump(save, spool: hasSpace ? data.parent : nil, remedy: otherLogin)
+    }
+
+    /// The server's estimate of its tables and indexes, in bytes.
+    func dataSize() async throws(PortError) -> Int64 {
+        let query: String = "SELECT SUM(data_length + index_length) FROM information_schema.tables WHERE \(SQL.isOwn())"
+        return min(try await production.patient.values(query).first.flatMap { Int64($0) } ?? 0, 1 << 60)
     }
 
     // MARK: The copy
 
     func load(_ dump: BackupStream) async throws(PortError) -> [String: String] {
-        let options: [String] = MySQLCopy.options(inheriting: try await variables()) + site.control.options
+        // A load encrypts with a new key, which production needs after a switch.
+        let keyring: [String] = site.isTest ? try await privateKeyring() : []
+        let options: [String] = MySQLCopy.options(inheriting: try await variables()) + keyring + site.control.options
         try await restored.create(options: options, owner: site.control.owner)
         if let database = site.details["database"] {
             try await restored.loadDatabase(database, from: dump, isCreatedByDump: site.details["creates"] != nil)
@@ -118,7 +129,7 @@ struct MySQLHost: DumpedServer {
 
     /// Debian's package upgrades read the version of the data from its flags. MySQL keeps its certificates and
     /// `SET PERSIST` in the data directory, but if it is down, these files may be the cause.
-    private func adoptServerFiles() async throws(PortError) {
+    func adoptServerFiles() async throws(PortError) {
         guard data.isDirectory else { return }
         let keepsFiles: Bool = flavor.isMariaDB ? false : await isUp()
         for name in (try? data.entries()) ?? [] {
@@ -142,14 +153,19 @@ struct MySQLHost: DumpedServer {
     }
 
     func findings() async throws(PortError) -> [RecoveryFinding] {
-        var findings: [RecoveryFinding] = site.details["database"] == nil ? try await missingSettings() : []
+        var findings: [RecoveryFinding] = []
+        if site.details["database"] == nil, !site.isPhysical { findings = try await missingSettings() }
         if site.work.appending("no-time-zones").exists {
             let evidence: String = "generated columns that use CONVERT_TZ may be NULL"
             findings.append(
                 RecoveryFinding(.valuesAltered, "CONVERT_TZ", evidence, remedy: "install tzdata, and restore again")
             )
         }
-        findings += try await DumpLosses.findings(on: restored.client, where: switchedTables)
+        findings += try await DumpLosses.findings(
+            on: restored.client,
+            where: switchedTables,
+            ofTablesOnly: site.isPhysical
+        )
         guard await isUp() else { return findings }
         // The copy substitutes InnoDB for an engine whose plugin it lacks.
         let supported: [String] = try await restored.client.values(

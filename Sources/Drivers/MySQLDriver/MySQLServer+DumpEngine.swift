@@ -75,8 +75,11 @@ extension MySQLServer: DumpEngine {
         try await patient.dump(save, adding: flavor.isMariaDB ? ["--flush-privileges"] : [], remedy: "")
     }
 
-    /// `remedy` says where another login goes.
-    func dump(_ save: DumpSaver, adding extra: [String] = [], remedy: String) async throws(PortError) -> DumpRecord {
+    /// `remedy` says where another login goes. A dump that locks tables is first written into `spool`, so that slow storage
+    /// does not prolong the lock.
+    func dump(_ save: DumpSaver, adding extra: [String] = [], spool: Directory? = nil, remedy: String)
+        async throws(PortError) -> DumpRecord
+    {
         // Without these, a dump silently omits what the login cannot see.
         try await require(privileges: ["SELECT", "TRIGGER", "EVENT", "SHOW VIEW"], remedy: remedy)
         let before: Catalog = try await Catalog(of: self)
@@ -85,7 +88,12 @@ extension MySQLServer: DumpEngine {
         var options: [String] = ["--all-databases", "--routines", "--events", "--triggers"] + extra
         options.append(before.hasOnlyInnoDB ? "--single-transaction" : "--lock-all-tables")
         if flavor.isMariaDB { options.append("--ignore-database=#mysql50#lost+found") }
-        try await save(place.command(try await dumper(for: before) + options))
+        var words: [String] = try await dumper(for: before) + options
+        if !before.hasOnlyInnoDB, let spool {
+            let script: String = #"f=$(mktemp -p "$0") && exec 3>"$f" 4<"$f" && rm "$f" && "$@" >&3 && exec cat <&4"#
+            words = ["sh", "-c", script, spool.path] + words
+        }
+        try await save(place.command(words))
         if before.hasOnlyInnoDB, let change = before.change(in: try await Catalog(of: self)) {
             throw place.refusal("\(change); take the backup again")
         }

@@ -5,18 +5,37 @@ package protocol EngineDefinition: Codable, Sendable {
     /// The key of the section.
     static var key: String { get }
 
+    /// Whether new backups copy the server's files, instead of dumping its data. Only those can be rolled forward.
+    var takesPhysicalBackups: Bool { get }
+
     /// - Parameter key: where agent.yaml defines it.
     /// - Throws: ``PortError/Code/rejected`` naming the setting to correct.
     func validate(at key: String) throws(PortError)
 }
 
+extension EngineDefinition {
+    package var takesPhysicalBackups: Bool { false }
+}
+
 /// What `holdfast init` learns from a running server of such a database.
 package struct FoundServer: Sendable {
+    /// Whether the server can be restored to any second.
+    package enum Log: Equatable, Sendable {
+        /// This kind of database has no log that Holdfast archives.
+        case unsupported
+        case ready
+        /// The server must be restarted once, with its log enabled.
+        case needsRestart
+        /// Why it cannot, with the remedy.
+        case unavailable(String)
+    }
+
     /// Those with the application's data.
     package let databases: [String]
     /// The keys of its section.
-    package let settings: [String: String]
+    package var settings: [String: String]
     package let commands: [String: [String]]
+    package var log: Log = .unsupported
 
     package init(databases: [String], settings: [String: String], commands: [String: [String]]) {
         (self.databases, self.settings, self.commands) = (databases, settings, commands)

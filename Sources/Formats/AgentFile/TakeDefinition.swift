@@ -14,6 +14,8 @@ package struct TakeDefinition: Sendable, Codable {
 
     /// `nil` if backups are taken only on request.
     package var every: ConfiguredDuration?
+    /// How often the server's log is archived between backups; `nil` if Holdfast archives none.
+    package var logEvery: ConfiguredDuration?
     /// A `WeeklyWindow`.
     var window: String?
     /// The application whose lease this host needs; `nil` on a host without fences.
@@ -29,6 +31,7 @@ package struct TakeDefinition: Sendable, Codable {
 
     private enum CodingKeys: String, CodingKey {
         case every, window, application, before, copies, retention
+        case logEvery = "log_every"
         case allowLocal = "allow_local"
     }
 
@@ -46,6 +49,9 @@ package struct TakeDefinition: Sendable, Codable {
     func validate(at key: String, into repository: ResticDefinition?) throws(PortError) {
         if let every, !(Duration.seconds(10)...Duration.seconds(366 * 86_400)).contains(every.value) {
             throw PortError(.rejected, "\(key).every: write a duration from 10s to 366d")
+        }
+        if let interval = logEvery?.value, interval < .seconds(10) || interval > every?.value ?? .zero {
+            throw PortError(.rejected, "\(key).log_every: set every, and write a duration from 10s to that")
         }
         if let window, WeeklyWindow(window) == nil || every == nil {
             throw PortError(.rejected, "\(key).window: write hours in UTC, such as 03:00-04:00, and set every")

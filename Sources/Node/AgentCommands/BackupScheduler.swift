@@ -94,6 +94,11 @@ package struct ScheduledBackup: Sendable {
         return ScheduledBackup(schedule: schedule, command: ["sh", "-c", script, "sh"] + command)
     }
 
+    /// The same set, with the command that archives its log at once.
+    package var archivingLog: ScheduledBackup {
+        ScheduledBackup(schedule: schedule, command: command.map { $0 == "--if-due" ? "--log" : $0 })
+    }
+
     /// - Returns: its summary; `nil` on a standby.
     package func run() async throws(PortError) -> String? {
         // Like a step, it uses the last good configuration.

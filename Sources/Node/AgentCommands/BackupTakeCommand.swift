@@ -20,8 +20,16 @@ struct BackupTakeCommand: AsyncParsableCommand {
     @Flag(help: "Take a backup only if one is due according to take.every.")
     var ifDue: Bool = false
 
+    @Flag(name: .customLong("log"), help: "Only archive the server's log, as take.log_every does.")
+    var isLogOnly: Bool = false
+
     @Flag(help: "Continue the backups of another host or cluster, because this host now has the production data.")
     var takeOver: Bool = false
+
+    func validate() throws {
+        guard isLogOnly, createsRepositories || ifDue || takeOver else { return }
+        throw ValidationError("--log takes no backup; remove --init, --if-due and --take-over")
+    }
 
     func run() async throws {
         let (driver, context, _) = try options.load()
@@ -31,7 +39,7 @@ struct BackupTakeCommand: AsyncParsableCommand {
         }
         var request = TakeWorkflow.Options()
         (request.isScheduled, request.createsRepositories, request.takesOver) = (ifDue, createsRepositories, takeOver)
-        request.isFinal = try preparesMove(context)
+        (request.isLogOnly, request.isFinal) = (isLogOnly, try preparesMove(context))
         try await unlessStopped { [request] in
             try await context.run { try await TakeWorkflow(of: driver, context: context).run(request) }
         }

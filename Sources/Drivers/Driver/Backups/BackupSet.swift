@@ -98,7 +98,8 @@ package struct BackupSet: Sendable {
             guard let schedule else { return nil }
             let obstacle: String? = await DedicatedThread.run { schedule.obstacle }
             if let obstacle { return "scheduled backups have stopped: \(obstacle)" }
-            return await DedicatedThread.run { records?.take.failure }.map { "the last backup.take failed: \($0)" }
+            let record: TakeRecord? = await DedicatedThread.run { records?.take }
+            return (record?.failure ?? record?.logFailure).map { "the last backup.take failed: \($0)" }
         }
     }
 

@@ -12,6 +12,10 @@ package protocol ResticSource: Sendable {
     /// As ``BackupTaker/isStandby()``.
     func isStandby() async throws(PortError) -> Bool
     func content() async throws(PortError) -> ResticContent
+    /// Makes the server begin a new file of its log.
+    ///
+    /// - Returns: all the files that it has, the oldest first.
+    func rotateLog() async throws(PortError) -> [LogFile]
     /// As ``BackupTaker/resumeProduction(_:)``.
     func resumeProduction(_ context: StepContext) async throws(PortError)
     /// As ``BackupTaker/confirmProduction(_:)``.
@@ -19,6 +23,7 @@ package protocol ResticSource: Sendable {
 }
 
 extension ResticSource {
+    package func rotateLog() async throws(PortError) -> [LogFile] { [] }
     package func resumeProduction(_: StepContext) async throws(PortError) {}
     package func confirmProduction(_: StepContext) async throws(PortError) {}
 }

@@ -6,9 +6,9 @@ import Ports
 /// Takes backups into restic. All repositories of a set hold the same backups, so two regions can copy to each other.
 package struct ResticTaker: BackupTaker {
     package let definition: TakeDefinition
-    private let name: BackupName
-    private let source: any ResticSource
-    private let own: Restic
+    let name: BackupName
+    let source: any ResticSource
+    let own: Restic
     private let copies: [Restic]
 
     package init(_ definition: TakeDefinition, named name: BackupName, of source: any ResticSource, into own: Restic) {
@@ -105,11 +105,21 @@ package struct ResticTaker: BackupTaker {
     package func take(as author: BackupAuthor, _ context: StepContext, confirm: Confirmation) async throws(PortError)
         -> String
     {
+        try await save(as: author, context, confirm: confirm) { () async throws(PortError) in try await source.content()
+        }
+    }
+
+    func save(
+        as author: BackupAuthor,
+        _ context: StepContext,
+        confirm: Confirmation,
+        _ content: () async throws(PortError) -> ResticContent
+    ) async throws(PortError) -> String {
         let start: Timestamp = SystemTime().wall
         let label: String = "\(name)-\(start.description.filter { $0 != "-" && $0 != ":" })"
         let backup = ResticBackup(name: label, start: start, snapshots: [])
         let writer = ResticWriter(of: backup, in: name, to: own)
-        var facts: [String: String] = try await source.content().write(writer, context)
+        var facts: [String: String] = try await content().write(writer, context)
         let (parts, bytes): (Int, UInt64) = await (writer.parts, writer.bytes)
         (facts["end"], facts["parts"], facts["bytes"]) = ("\(SystemTime().wall)", "\(parts)", "\(bytes)")
         (facts["author"], facts["epoch"], facts["takeovers"]) = (author.id, "\(author.epoch)", "\(author.takeovers)")
@@ -134,12 +144,19 @@ package struct ResticTaker: BackupTaker {
                 let there: [ResticBackup] = try await listing(ofCopy: copy, matching: here).backups
                 try await transfer(here, from: own, to: copy, having: there)
                 try await transfer(there, from: copy, to: own, having: here)
+                if definition.logEvery != nil { try await logTaker.exchange(with: copy) }
                 context.print("\(copy) has every backup")
             } catch {
                 failures.append("the copy to \(copy) failed: \(error.message)")
             }
         }
         if !failures.isEmpty { throw PortError(.unavailable, failures.joined(separator: "; ")) }
+    }
+
+    private func exchange(with copy: Restic) async throws(PortError) {
+        let (here, there): ([ResticBackup], [ResticBackup]) = (try await backups(in: own), try await backups(in: copy))
+        try await transfer(here, from: own, to: copy, having: there)
+        try await transfer(there, from: copy, to: own, having: here)
     }
 
     package func markVerified(_ backup: String) async throws(PortError) {
@@ -159,8 +176,11 @@ package struct ResticTaker: BackupTaker {
                 }
             }
             for repository in copies + [own] where definition.retention != nil {
-                let ids: [String] = try await backups(in: repository).filter { names.contains($0.name) }
-                    .flatMap(\.snapshots).map(\.id)
+                let present: [ResticBackup] = try await backups(in: repository)
+                let unneeded: [ResticBackup] = try await unneededLog(in: repository, of: present, without: names)
+                let ids: [String] = (unneeded + present.filter { names.contains($0.name) }).flatMap(\.snapshots).map(
+                    \.id
+                )
                 for batch in Self.batches(of: ids) { try await repository.run(["forget", "--quiet"] + batch) }
                 if !ids.isEmpty, let left = try await backups(in: repository).first(where: { names.contains($0.name) })
                 {
@@ -250,7 +270,7 @@ package struct ResticTaker: BackupTaker {
         )
     }
 
-    private func backups(in repository: Restic) async throws(PortError) -> [ResticBackup] {
+    func backups(in repository: Restic) async throws(PortError) -> [ResticBackup] {
         try await listing(of: repository).backups
     }
 

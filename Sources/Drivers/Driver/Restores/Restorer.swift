@@ -90,7 +90,7 @@ extension StepContext {
     package var isTest: Bool { copy == Self.testCopy }
 
     /// No other copy can have a name that begins with an underscore.
-    static let testCopy: String = "_test"
+    package static let testCopy: String = "_test"
 }
 
 /// A verified copy, as the agent records it between steps.

@@ -42,6 +42,12 @@ package protocol BackupTaker: Sendable {
     /// It becomes a recovery point only if every program has succeeded, and `confirm` then returns.
     func take(as author: BackupAuthor, _ context: StepContext, confirm: Confirmation) async throws(PortError) -> String
 
+    /// Saves what the server has logged since the last call into the set's own repository.
+    ///
+    /// - Returns: `false` if the server's log no longer continues the newest backup.
+    func archiveLog(as author: BackupAuthor, _ context: StepContext, confirm: Confirmation) async throws(PortError)
+        -> Bool
+
     /// Brings the other repositories up to date, and reads them back.
     func copy(as author: BackupAuthor, _ context: StepContext) async throws(PortError)
 
@@ -60,6 +66,10 @@ extension BackupTaker {
     package func unusableCopies(within _: Duration) async -> [RecoveryFinding] { [] }
     package func resumeProduction(_: StepContext) async throws(PortError) {}
     package func confirmProduction(_: StepContext) async throws(PortError) {}
+    package func archiveLog(as _: BackupAuthor, _: StepContext, confirm _: Confirmation) async throws(PortError) -> Bool
+    {
+        throw PortError(.rejected, "Holdfast archives no log for these backups; remove take.log_every")
+    }
 
     func markVerified(_ backup: String, within limit: Duration) async throws(PortError) {
         let timeout = Precondition(every: limit) { () throws(PortError) in throw PortError(.unavailable, "timed out") }

@@ -25,6 +25,9 @@ struct TakeRecord: Hashable, Codable, Sendable {
     /// The last subset of the copies' data that was read without an error, and when.
     var readSubset: Int?
     var readAt: Timestamp?
+    /// When the server's log is archived next, and why the last attempt failed.
+    var logDueAt: Timestamp?
+    var logFailure: String?
 }
 
 extension AgentDirectories {
@@ -57,8 +60,20 @@ package struct TakeSchedule: Sendable {
         self.places = places
     }
 
-    /// Whether `backup take --if-due` has work: a backup, or the rest of an attempt that has failed.
+    /// Whether `backup take --if-due` has work.
     package func isDue(at now: Timestamp, comparingPlaces: Bool = true) -> Bool {
+        isBackupDue(at: now, comparingPlaces: comparingPlaces) || isLogDue(at: now)
+    }
+
+    /// The log is archived even while backups fail, because it continues the last good one.
+    private func isLogDue(at now: Timestamp) -> Bool {
+        guard let interval = definition.logEvery?.value, let due = records.take.logDueAt else { return false }
+        // The clock may have been set back.
+        return (due <= now || due - now > interval) && (try? generation()) != nil
+    }
+
+    /// A backup, or the rest of an attempt that has failed.
+    func isBackupDue(at now: Timestamp, comparingPlaces: Bool = true) -> Bool {
         let hasStoppedServices: Bool = TextFile.read(directories.stoppedServices(of: name)) != nil
         guard definition.every != nil || hasStoppedServices, let generation = try? generation() else { return false }
         if FinalBackup(of: name, in: directories).isHolding(at: now) { return false }
@@ -87,8 +102,8 @@ package struct TakeSchedule: Sendable {
     /// The active region now reports on these backups.
     package func forgetFailure() throws(PortError) {
         var record: TakeRecord = records.take
-        guard record.retryAt != nil else { return }
-        (record.retryAt, record.attempts, record.failure) = (nil, 0, nil)
+        guard record.retryAt != nil || record.logFailure != nil else { return }
+        (record.retryAt, record.attempts, record.failure, record.logFailure) = (nil, 0, nil, nil)
         try records.store(record)
     }
 

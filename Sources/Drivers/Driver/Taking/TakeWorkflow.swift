@@ -16,6 +16,8 @@ package struct TakeWorkflow: Sendable {
         package var takesOver: Bool = false
         /// See ``FinalBackup``.
         package var isFinal: Bool = false
+        /// Archives the server's log, and takes no backup.
+        package var isLogOnly: Bool = false
 
         package init() {}
     }
@@ -49,6 +51,9 @@ package struct TakeWorkflow: Sendable {
         let generation: DataGeneration = try schedule.generation()
         guard options.isFinal || !finalBackup.isHolding(at: clock.wall) else {
             throw PortError(.rejected, "the services are stopped for a planned move; try again in five minutes")
+        }
+        if options.isLogOnly || options.isScheduled && !schedule.isBackupDue(at: clock.wall) {
+            if try await continueLog(of: generation, isScheduled: options.isScheduled) { return }
         }
         var record: TakeRecord = records.take
         if schedule.hasNewPlace(since: record) { (record.takenAt, record.attempts) = (nil, 0) }
@@ -128,6 +133,11 @@ package struct TakeWorkflow: Sendable {
             context.output("backup", name)
         }
         var failures: [PortError] = []
+        if taker.definition.logEvery != nil {
+            do throws(PortError) { try await archiveLog(as: author, of: generation, &record) } catch {
+                failures.append(error)
+            }
+        }
         do throws(PortError) {
             if options.isFinal {
                 try await copyAndCheck(as: author, generation)
@@ -156,6 +166,7 @@ package struct TakeWorkflow: Sendable {
             if let before = taker.definition.before {
                 _ = try await BackupTool(Command(before.words), named: "take.before").output(atMost: 0)
             }
+            async let _ = archiveLogMeanwhile(as: author, confirm: confirm)
             return try await taker.take(as: author, context, confirm: confirm)
         }
     }
@@ -266,6 +277,78 @@ package struct TakeWorkflow: Sendable {
         let remedy: String =
             "other data needs its own repository; if that same data is now in production here, run holdfast-agent backup take \(driver.name) --take-over"
         throw PortError(.rejected, "the newest backup, \(name), \(problem); \(remedy)")
+    }
+
+    // MARK: The log
+
+    /// The work between two backups.
+    ///
+    /// - Returns: `false` if a backup must follow now.
+    private func continueLog(of generation: DataGeneration, isScheduled: Bool) async throws(PortError) -> Bool {
+        guard let interval = taker.definition.logEvery?.value else {
+            throw PortError(.rejected, "no log is archived; set backups.\(driver.name).take.log_every")
+        }
+        var record: TakeRecord = records.take
+        let start: Timestamp = clock.wall
+        // A killed attempt is repeated as soon as a failed one.
+        record.logDueAt = start + interval / 4
+        try records.store(record)
+        do throws(PortError) {
+            guard try await !taker.isStandby() else {
+                (record.logDueAt, record.logFailure) = (start + interval, nil)
+                try records.store(record)
+                if isScheduled { return true }
+                throw PortError(.rejected, "this server is a standby; archive the log on the primary")
+            }
+            let author: BackupAuthor = try await author(record, in: generation, takingOver: false)
+            try await archiveLog(as: author, of: generation, &record)
+            if record.takenAt == nil, isScheduled, schedule.isBackupDue(at: clock.wall) { return false }
+            try await Self.run(while: confirmation(of: generation)) { () async throws(PortError) in
+                try await taker.copy(as: author, context)
+            }
+        } catch {
+            record.logDueAt = clock.wall + interval / 4
+            if context.interruption == nil { record.logFailure = error.message.shortened(to: Self.maxFailureLength) }
+            try? records.store(record)
+            throw error
+        }
+        guard record.takenAt != nil else {
+            let remedy: String = record.failure.map { "the last backup failed: \($0)" } ?? "take a backup"
+            throw PortError(.rejected, "the server's log no longer continues the newest backup; \(remedy)")
+        }
+        // The schedule would take a success for the end of that failure.
+        if isScheduled, let failure = record.failure {
+            throw PortError(.unavailable, "the log is archived, but the last backup failed: \(failure)")
+        }
+        context.summarize("archived the log up to \(start.floored(to: .seconds(1)))")
+        return true
+    }
+
+    /// A log that no longer continues the newest backup makes the next one due.
+    private func archiveLog(as author: BackupAuthor, of generation: DataGeneration, _ record: inout TakeRecord)
+        async throws(PortError)
+    {
+        let (start, interval): (Timestamp, Duration) = (clock.wall, taker.definition.logEvery?.value ?? .zero)
+        let confirm: BackupTaker.Confirmation = confirmation(of: generation)
+        record.logDueAt = start + interval / 4
+        let isContinuous: Bool = try await Self.run(while: confirm) { () async throws(PortError) in
+            try await taker.archiveLog(as: author, context, confirm: confirm)
+        }
+        (record.logDueAt, record.logFailure) = (start + interval, nil)
+        if !isContinuous { record.takenAt = nil }
+        try records.store(record)
+    }
+
+    /// Runs until it is cancelled, because a backup may take longer than the RPO.
+    private func archiveLogMeanwhile(as author: BackupAuthor, confirm: BackupTaker.Confirmation) async {
+        guard let interval = taker.definition.logEvery?.value else { return }
+        let first: Duration = records.take.logDueAt.map { min($0 - clock.wall, interval) } ?? interval
+        var pause: Duration = max(first, interval / 10)
+        while (try? await Task.sleep(for: pause)) != nil {
+            pause = interval
+            // The attempt after the backup reports a lasting failure.
+            _ = try? await taker.archiveLog(as: author, context, confirm: confirm)
+        }
     }
 
     // MARK: Retention

@@ -36,13 +36,23 @@ package protocol DatabaseKind: EngineDefinition {
 
     /// For `holdfast init`: the remaining keys, as the running server shows them.
     func discover() async throws(PortError) -> FoundServer
+
+    /// For `holdfast init`: changes what the discovered settings need on the server.
+    ///
+    /// - Parameter enablingLog: whether to restart it with its log enabled. A failure leaves it running as before.
+    /// - Returns: a sentence for each change.
+    func prepare(_ found: FoundServer, enablingLog: Bool) async throws(PortError) -> [String]
+}
+
+extension DatabaseKind {
+    package func prepare(_: FoundServer, enablingLog _: Bool) async throws(PortError) -> [String] { [] }
 }
 
 /// The keys that every kind has, with its defaults applied.
 package struct ServerControl: Sendable {
     package let data: String
-    let stop: [String]
-    let start: [String]
+    package let stop: [String]
+    package let start: [String]
     /// The user that owns the data directory.
     package let owner: String
     /// Additional options for the server on a copy.
@@ -83,8 +93,12 @@ package struct ServerSite: Sendable {
     package let places: DirectorySwitch
     /// The socket and log of the copy's server. Its name is short, because a socket's path is limited to 107 bytes.
     package let work: Directory
+    /// Where a physical backup waits for its upload.
+    package let spool: Directory
     /// Those of the backup, and of its copy.
     package let details: [String: String]
+    /// Whether the copy is a drill's, which never goes into production.
+    package let isTest: Bool
     private let lockFiles: [String]
 
     /// A copy stays with the directory in its `details`, even if agent.yaml changes. It may block on a disk.
@@ -94,6 +108,8 @@ package struct ServerSite: Sendable {
         setting = "backups.\(set).\(type(of: kind).key)"
         (control, self.details, lockFiles) = (kind.control, details, type(of: kind).lockFiles)
         places = DirectorySwitch(production: data, label: label)
+        isTest = copy == StepContext.testCopy
+        spool = Directory(path: "\(data).backup-\(set)")
         work = Directory(path: "\(data).server-\(String(label.fingerprint, radix: 36))")
     }
 

@@ -8,7 +8,7 @@ import HTTP
 import Host
 import Ports
 
-/// Dumps of any ``DatabaseKind``. A restore loads one into a private server beside production's data directory.
+/// Backups of any ``DatabaseKind``. A restore makes one a private server beside production's data directory.
 package struct DumpBackups: BackupDriver {
     package let name: BackupName
     package let taker: (any BackupTaker)?
@@ -133,7 +133,7 @@ package struct DumpBackups: BackupDriver {
         }
         if let defect = await restoreDefect() { throw PortError(.rejected, defect) }
         try await discard(nil, context)
-        do throws(PortError) { details.merge(try await load(request.backup, into: server)) { $1 } } catch {
+        do throws(PortError) { details.merge(try await load(request, into: server, context)) { $1 } } catch {
             throw error.blamingBackup(inDrill: context.isTest)
         }
         for query in request.queries {
@@ -148,6 +148,10 @@ package struct DumpBackups: BackupDriver {
         }
         if server.partialSwitch == nil, places.production.isDirectory {
             try await BackupTool.run("chmod", "--reference=\(places.production)", places.restored.path)
+            // Under SELinux, production's server can open only files with the label of its directory.
+            if Directory(path: "/sys/fs/selinux/enforce").exists {
+                try await BackupTool.run("chcon", "-hR", "--reference=\(places.production)", places.restored.path)
+            }
         }
         try await BackupTool.run("sync", "--file-system", "--", places.restored.path)
         details["path"] = places.production.path
@@ -194,12 +198,13 @@ package struct DumpBackups: BackupDriver {
         for directory in all { try await directory.remove() }
     }
 
-    private func load(_ backup: BackupFacts, into server: any DumpedServer) async throws(PortError) -> [String: String]
+    private func load(_ request: RestoreRequest, into server: any DumpedServer, _ context: StepContext)
+        async throws(PortError) -> [String: String]
     {
         let space: FreeSpace = server.site.places.production.siblingSpace
-        try space.require(Int64(clamping: backup.space ?? 0))
+        try space.require(Int64(clamping: request.backup.space ?? 0))
         return try await space.bound { () async throws(PortError) in
-            try await dumps.open(backup) { dump async throws(PortError) in try await server.load(dump) }
+            try await dumps.restore(request, to: server, context)
         }
     }
 

@@ -5,16 +5,17 @@ import Driver
 import Host
 import Ports
 
-/// Where the dumps of a set come from.
+/// Where the backups of a set come from.
 protocol Dumps: Sendable {
     func defect(in environment: [String: String]) -> String?
     func list(_ request: ListingRequest) async throws(PortError) -> BackupListing
     func inspect(_ backup: BackupFacts) async throws(PortError) -> BackupFacts
-    func open<Value>(_ backup: BackupFacts, _ work: (BackupStream) async throws(PortError) -> Value)
-        async throws(PortError) -> Value
+    /// As ``DumpedServer/load(_:)``.
+    func restore(_ request: RestoreRequest, to server: any DumpedServer, _ context: StepContext) async throws(PortError)
+        -> [String: String]
 }
 
-/// Dumps of the whole server, which Holdfast takes into restic.
+/// Backups of the whole server, which Holdfast takes into restic. A set may have both dumps and physical backups.
 struct OwnDumps: Dumps, ResticSource {
     let name: BackupName
     let kind: any DatabaseKind
@@ -26,13 +27,25 @@ struct OwnDumps: Dumps, ResticSource {
 
     func list(_ request: ListingRequest) async throws(PortError) -> BackupListing {
         var listing = BackupListing([])
-        for backup in try await restic.backups(of: name, within: request.limit) {
+        let deadline: Instant = SystemTime().instant + request.limit
+        let backups: [ResticBackup] = try await restic.backups(of: name, within: request.limit)
+        let hasLog: Bool = backups.contains { $0[ArchivedLog.startKey] != nil }
+        let rest: Duration = max(deadline - SystemTime().instant, .zero)
+        let log = ArchivedLog(hasLog ? try await restic.backups(of: name.log, within: rest) : [])
+        for backup in backups {
             guard var facts = backup.facts(for: self, condition: .intact),
                 let details = type(of: kind).details(of: backup)
             else { continue }
             facts.estimateSpace(forDumpOf: facts.point.bytes ?? 0)
             facts.details = details
+            PhysicalBackup(backup)?.describe(&facts, in: log)
             listing.backups.append(facts)
+        }
+        if let newest = listing.backups.last?.point, newest.until != nil {
+            let since: Timestamp = listing.backups.reversed().reduce(newest.time) { since, earlier in
+                earlier.point.until ?? earlier.point.time >= since ? min(earlier.point.time, since) : since
+            }
+            listing.retention = .continuous(since: since)
         }
         return listing
     }
@@ -40,14 +53,27 @@ struct OwnDumps: Dumps, ResticSource {
     /// The manifest proves that it is complete, and the taker checks the repository.
     func inspect(_ backup: BackupFacts) async throws(PortError) -> BackupFacts { backup }
 
-    func open<Value>(_ backup: BackupFacts, _ work: (BackupStream) async throws(PortError) -> Value)
-        async throws(PortError) -> Value
+    func restore(_ request: RestoreRequest, to server: any DumpedServer, _ context: StepContext) async throws(PortError)
+        -> [String: String]
     {
         let all: [ResticBackup] = try await restic.backups(of: name, within: CommandLimits.day)
-        guard let found = all.first(where: { $0.name == backup.name }) else {
-            throw PortError(.rejected, "\(backup.name) is no longer in \(restic); choose another backup")
+        guard let found = all.first(where: { $0.name == request.backup.name }) else {
+            throw PortError(.rejected, "\(request.backup.name) is no longer in \(restic); choose another backup")
         }
-        return try await work(BackupStream(file, of: found, in: restic))
+        guard let files = PhysicalBackup(found), let server = server as? any PhysicalServer else {
+            return try await server.load(BackupStream(file, of: found, in: restic))
+        }
+        try await files.restore(request, from: restic, to: server, context)
+        return [:]
+    }
+
+    func rotateLog() async throws(PortError) -> [LogFile] {
+        try await (kind.server(in: name) as? any PhysicalServer)?.rotateLog() ?? []
+    }
+
+    /// A killed backup leaves its files.
+    func resumeProduction(_: StepContext) async throws(PortError) {
+        try await kind.server(in: name).site.spool.remove()
     }
 
     func isStandby() async throws(PortError) -> Bool { try await kind.server(in: name).isReplica() }
@@ -55,6 +81,9 @@ struct OwnDumps: Dumps, ResticSource {
     func content() async throws(PortError) -> ResticContent {
         let server: any DumpedServer = kind.server(in: name)
         try await server.requireProduction()
+        if kind.takesPhysicalBackups, let server = server as? any PhysicalServer {
+            return PhysicalBackup.content(of: server)
+        }
         return ResticContent { (writer, _) async throws(PortError) in
             try await server.dump { program async throws(PortError) in
                 try await writer.save(.output(of: program, named: file))
@@ -92,7 +121,13 @@ struct DumpFiles: Dumps {
         }
     }
 
-    func open<Value>(_ backup: BackupFacts, _ work: (BackupStream) async throws(PortError) -> Value)
+    func restore(_ request: RestoreRequest, to server: any DumpedServer, _: StepContext) async throws(PortError)
+        -> [String: String]
+    {
+        try await open(request.backup) { dump async throws(PortError) in try await server.load(dump) }
+    }
+
+    private func open<Value>(_ backup: BackupFacts, _ work: (BackupStream) async throws(PortError) -> Value)
         async throws(PortError) -> Value
     {
         guard let file = try await files.decode(backup) else {

@@ -58,8 +58,8 @@ struct ServerExchange: ServerSwitch {
         let accounts: [String] = try await server.accounts(of: .production).filter {
             logins[$0.key] != $0.value && !request.ignores($0.key)
         }.keys.sorted()
-        let removed: [String] = databases.map { "a switch would remove the database \($0), which the dump lacks" }
-        return removed + accounts.map { "the dump lacks the account \($0), or has another password for it" }
+        let removed: [String] = databases.map { "a switch would remove the database \($0), which the backup lacks" }
+        return removed + accounts.map { "the backup lacks the account \($0), or has another password for it" }
     }
 
     func rehearse() async throws(PortError) {

@@ -232,6 +232,10 @@ struct StandaloneRun {
         // A site that is gone must not delay its recovery, so only the checks that gates read are awaited. A planned move
         // needs the findings of its source.
         let awaitsSource: Bool = comparesBackups || scenario.waitsForLastWrite
+        // A chosen time may be later than the archived log. `latest` must not gain the damage that it is to repair.
+        if isInPlace, !isDryRun, inputs.values.contains(where: { $0 != RecoveryTarget.latest.description }) {
+            await session.environment.host?.archiveLogs(of: state.plan, session.paths, in: state.active)
+        }
         try await session.startAgents(
             awaiting: state.plan.checks.filter { scenario.movesRegion || $0.isAboutBackups },
             in: isInPlace

@@ -23,11 +23,17 @@ package protocol StandaloneHost: Sendable {
     /// Completes the given keys of such a database from its running server.
     func findServer(of engine: String, settings: [String: String]) async throws(PortError) -> FoundServer
 
+    /// Changes what those keys need on that server, and returns a sentence for each change. Enabling the log restarts it.
+    func prepareServer(of engine: String, _ found: FoundServer, enablingLog: Bool) async throws(PortError) -> [String]
+
     /// What a backup of a running Compose application would contain.
     func survey(_ definition: ComposeDefinition, named name: BackupName) async throws(PortError) -> ComposeSurvey
 
     /// The Compose application whose backups a repository has.
     func application(in repository: ResticDefinition) async throws(PortError) -> StoredApplication
+
+    /// Archives the logs that the schedule would archive next, as far as that works within a minute.
+    func archiveLogs(of plan: Plan, _ paths: StandalonePaths, in region: RegionID) async
 
     /// Does what is due, and returns when nothing runs any more. It returns at once if another process does that.
     func runSchedule(

@@ -1,3 +1,4 @@
+import AgentCommands
 import AgentFile
 import Client
 import ComposeDriver
@@ -39,12 +40,30 @@ struct LocalMachine: StandaloneHost {
         try await ServerDiscovery.find(engine, settings: settings)
     }
 
+    func prepareServer(of engine: String, _ found: FoundServer, enablingLog: Bool) async throws(PortError) -> [String] {
+        try await ServerDiscovery.prepare(engine, found, enablingLog: enablingLog)
+    }
+
     func survey(_ definition: ComposeDefinition, named name: BackupName) async throws(PortError) -> ComposeSurvey {
         try await ComposeBackups.survey(definition, named: name, environment: ProcessInfo.processInfo.environment)
     }
 
     func application(in repository: ResticDefinition) async throws(PortError) -> StoredApplication {
         try await ComposeBackups.application(in: repository, environment: ProcessInfo.processInfo.environment)
+    }
+
+    func archiveLogs(of plan: Plan, _ paths: StandalonePaths, in region: RegionID) async {
+        let all: [ScheduledBackup] =
+            (try? CommandsFile(paths, of: plan).capabilities(in: region).scheduledBackups) ?? []
+        for backup in all where backup.schedule.definition.logEvery != nil {
+            // Production may be what has failed. The recovery points then show how far the archive reaches.
+            await withTaskGroup(of: Void.self) { group in
+                group.addTask { _ = try? await backup.archivingLog.run() }
+                group.addTask { try? await Task.sleep(for: .seconds(60)) }
+                await group.next()
+                group.cancelAll()
+            }
+        }
     }
 
     func runSchedule(

@@ -1,0 +1,53 @@
+import Domain
+import Host
+import Ports
+
+/// Archives the server's log beside the backups, and finds what retention no longer needs of it.
+extension ResticTaker {
+    /// Saves, lists and copies the batches of the log.
+    var logTaker: ResticTaker { ResticTaker(definition, named: name.log, of: source, into: own) }
+
+    package func archiveLog(as author: BackupAuthor, _ context: StepContext, confirm: Confirmation)
+        async throws(PortError) -> Bool
+    {
+        // The backup before the newest must reach it, so that no second between them is missing.
+        let starts: [String?] = try await backups(in: own).filter { $0.point != nil }.suffix(2).map {
+            $0[ArchivedLog.startKey]
+        }
+        var log = ArchivedLog(try await logTaker.backups(in: own))
+        let rotation: Timestamp = SystemTime().wall
+        let files: [LogFile] = try await source.rotateLog()
+        for case let start? in starts {
+            while let (batch, paths) = log.nextBatch(from: start, among: files, rotatedAt: rotation) {
+                let content = ResticContent { (writer, _) async throws(PortError) in
+                    try await writer.save(.paths(paths, excluding: []))
+                    // restic skips a file that was gone before it began.
+                    guard let purged = paths.first(where: { OpenFile(at: $0) == nil }) else { return batch.facts }
+                    throw PortError(.unavailable, "\(purged) was deleted before it was archived")
+                }
+                _ = try await logTaker.save(as: author, context, confirm: confirm) { content }
+                log.add(batch)
+            }
+        }
+        guard case let newest?? = starts.last else { return false }
+        return log.isCurrent(from: newest, with: files)
+    }
+
+    /// The retention period starts from a later backup than any that expires. Earlier ones, such as monthly ones, are
+    /// no longer rolled forward.
+    func unneededLog(in repository: Restic, of present: [ResticBackup], without expired: Set<String>)
+        async throws(PortError) -> [ResticBackup]
+    {
+        guard present.contains(where: { $0[ArchivedLog.startKey] != nil }),
+            let last = present.lastIndex(where: { expired.contains($0.name) && $0.point != nil }),
+            let first = present[last...].dropFirst().first
+        else { return [] }
+        let stored: [ResticBackup] = try await logTaker.backups(in: repository)
+        let log = ArchivedLog(stored)
+        // The clock may have been set back.
+        let linked: Set<String> = Set(
+            present[last...].dropFirst().compactMap { $0[ArchivedLog.startKey] }.flatMap(log.chain).map(\.name)
+        )
+        return stored.filter { $0.start < first.start && !linked.contains($0.name) }
+    }
+}

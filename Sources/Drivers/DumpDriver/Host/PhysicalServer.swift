@@ -1,0 +1,31 @@
+import Domain
+import Driver
+import FileDriver
+import Ports
+
+/// A server whose files can be copied while it runs, and whose log rolls such a copy forward.
+package protocol PhysicalServer: DumpedServer {
+    /// Creates a data directory with the state of one moment. Writes wait for at most an instant.
+    ///
+    /// - Returns: facts for the manifest: those of a ``DumpRecord``, and ``ServerSite/cutKey``.
+    func copyData(to directory: Directory) async throws(PortError) -> [String: String]
+
+    /// The ``LogFile/mark`` of the file that it is writing; `nil` if it has no log.
+    func openLogFile() async throws(PortError) -> String?
+
+    /// As ``ResticSource/rotateLog()``.
+    ///
+    /// - Throws: ``PortError/Code/rejected`` if a replay of its log would not give the same data.
+    func rotateLog() async throws(PortError) -> [LogFile]
+
+    /// Makes the restored files at ``DumpedServer/copy`` a server, and leaves it running.
+    ///
+    /// - Parameters:
+    ///   - log: the files that continue them, in order. They may be changed.
+    ///   - end: no later transaction is applied; `nil` for all.
+    ///   - context: receives what the replay has not brought back exactly.
+    func open(replaying log: [String], until end: Timestamp?, _ context: StepContext) async throws(PortError)
+
+    /// Reads all of the copy's tables with the engine's own integrity check.
+    func damagedTables() async throws(PortError) -> [RecoveryFinding]
+}

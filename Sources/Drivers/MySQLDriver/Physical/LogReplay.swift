@@ -1,0 +1,152 @@
+import Domain
+import Driver
+import DumpDriver
+import FileDriver
+import Glibc
+import Host
+import Ports
+
+/// Rolls a copy forward. The files become its relay log, because only the server's own applier runs each statement with
+/// the rights and the user that it had in production.
+struct LogReplay {
+    let copy: MySQLCopy
+    let owner: String
+    let context: StepContext
+
+    private var flavor: MySQLServer.Flavor { copy.client.flavor }
+    private var relay: String { "\(copy.process.runDirectory)/relay" }
+    private var replica: String { flavor.isMariaDB ? "SLAVE" : "REPLICA" }
+    private static let account: String = "holdfast_replay"
+
+    /// Starts the copy's server with its grant tables, applies the files, and stops it.
+    func run(_ files: [String], until end: Timestamp?) async throws(PortError) {
+        // The password satisfies any policy. Only root and the server's user can reach the socket.
+        let password: String = "Aa1-\(UInt64.random(in: 1 << 63 ... .max))"
+        let login: [String] = ["--no-defaults", "--user=\(Self.account)", "--password=\(password)"]
+        let server = MySQLServer(place: copy.client.place, flavor: flavor, login: login + .socket(copy.socket))
+        try await stage(files, password: password)
+        try await copy.start(adding: options)
+        let (first, offset): (String, Int) = try await position(on: server)
+        let staged: [String] = files.map(\.lastPathPart).drop { $0 != first }.map {
+            "\(copy.process.runDirectory)/\($0)"
+        }
+        guard !staged.isEmpty else {
+            throw PortError(.rejected, "the archived log lacks \(first); choose another backup")
+        }
+        if let end {
+            let failure: String? = await DedicatedThread.run {
+                PortError.reason { try Self.cut(staged, from: offset, at: end) }
+            }
+            if let failure { throw PortError(.rejected, failure) }
+        }
+        let disabled: [String] = try await disabledEvents(on: server)
+        try await apply(from: flavor.isMariaDB ? first : staged[0], at: offset, on: server)
+        for event in try await disabledEvents(on: server) where !disabled.contains(event) {
+            let evidence: String =
+                "the event \(event) was created or altered after the backup, and is restored disabled"
+            context.report(RecoveryFinding(.valuesAltered, event, evidence, remedy: "run ALTER EVENT after the switch"))
+        }
+        try await server.rows("STOP \(replica); RESET \(replica) ALL; DROP USER \(Self.account)@localhost")
+        try await copy.process.stop()
+    }
+
+    private func stage(_ files: [String], password: String) async throws(PortError) {
+        let script: String = """
+            set -e; umask 077; run=$1 owner=$2; shift 2
+            cat >"$run/init.sql"
+            for file; do mv -- "$file" "$run/"; printf '%s\\n' "$run/${file##*/}"; done >"$run/relay.index"
+            chown -hR "$owner:" "$run"
+            """
+        let statements: String = """
+            CREATE USER \(Self.account)@localhost IDENTIFIED BY '\(password)';
+            GRANT ALL ON *.* TO \(Self.account)@localhost;
+
+            """
+        let words: [String] = ["sh", "-c", script, "sh", copy.process.runDirectory, owner]
+        try await copy.process.place.run(words + files, input: statements)
+    }
+
+    /// Engines that store rows elsewhere stay off, because a replay would write to production's.
+    private var options: [String] {
+        [
+            "--init-file=\(copy.process.runDirectory)/init.sql", "--relay-log=\(relay)",
+            "--relay-log-index=\(relay).index", "--relay-log-purge=0", "--server-id=\(UInt32.max - 1)",
+        ] + ["federated", "spider", "connect", "s3"].map { "--loose-plugin-\($0)=OFF" }
+    }
+
+    /// Where the backup ends.
+    private func position(on server: MySQLServer) async throws(PortError) -> (file: String, offset: Int) {
+        let fields: [String] =
+            flavor.isMariaDB
+            ? try await copy.process.read(MySQLHost.positionFile).fields(separatedBy: "\t")
+            : try await server.rows("SELECT binlog_file, binlog_position FROM performance_schema.clone_status").first
+                ?? []
+        guard fields.count >= 2, let offset = Int(fields[1]) else {
+            throw PortError(.rejected, "the backup has no position in the binary log; restore it by its name")
+        }
+        return (fields[0].lastPathPart, offset)
+    }
+
+    /// Removes the transactions from the second of `end` on. The applier skips a file without events.
+    private static func cut(_ files: [String], from offset: Int, at end: Timestamp) throws(PortError) {
+        let second = Int(end.milliseconds / 1000)
+        var isCut: Bool = false
+        for (index, path) in files.enumerated() {
+            var length: Int? = BinaryLogFile.start
+            if !isCut {
+                // All of a file precedes the opening of the next.
+                if index + 1 < files.count, let next = BinaryLogFile(path: files[index + 1]).opened, next < second {
+                    continue
+                }
+                let start: Int = index == 0 ? offset : BinaryLogFile.start
+                length = try BinaryLogFile(path: path).firstTransaction(since: second, from: start)
+            }
+            guard let length else { continue }
+            // The server's user owns the directory.
+            let file: Int32 = open(path, O_WRONLY | O_NOFOLLOW | O_CLOEXEC)
+            defer { close(file) }
+            guard ftruncate(file, length) == 0 else {
+                throw PortError(.unavailable, "\(path) cannot be truncated: \(errorText(errno))")
+            }
+            isCut = true
+        }
+    }
+
+    private func apply(from file: String, at offset: Int, on server: MySQLServer) async throws(PortError) {
+        let source: String =
+            flavor.isMariaDB
+            ? "MASTER TO MASTER_HOST = 'none', MASTER_USE_GTID = no" : "REPLICATION SOURCE TO SOURCE_HOST = 'none'"
+        // A MEMORY table is empty in the copy, and has a finding of its own.
+        let volatile: [String] = try await server.values(
+            "SELECT table_name FROM information_schema.tables WHERE engine = 'MEMORY' AND \(SQL.isOwn())"
+        )
+        let mode: String = volatile.isEmpty ? "STRICT" : "IDEMPOTENT"
+        try await server.rows(
+            """
+            SET GLOBAL \(replica)_exec_mode = \(mode);
+            CHANGE \(source), RELAY_LOG_FILE = '\(file.escaping(["\\": "\\\\", "'": "''"]))', RELAY_LOG_POS = \(offset);
+            START \(replica) SQL_THREAD
+            """
+        )
+        try await context.wait(.server, within: CommandLimits.day) { () async throws(PortError) -> String? in
+            let rows: [[String]] = try await server.rows("SHOW \(replica) STATUS", options: ["--column-names"])
+            let status: [String: String] = Dictionary(zip(rows.first ?? [], rows.last ?? [])) { $1 }
+            let current: String = status["Relay_Log_File"] ?? ""
+            guard (status["Slave_SQL_Running"] ?? status["Replica_SQL_Running"]) == "Yes" else {
+                // Its message may quote the data.
+                let problem: String = "error \(status["Last_SQL_Errno"] ?? "") in \(current)"
+                throw PortError(.rejected, "the binary log cannot be applied (\(problem)); choose an earlier time")
+            }
+            // MySQL moves on to a file of its own once its workers are done. MariaDB has one thread, which stays there.
+            let isIdle: Bool = status["Slave_SQL_Running_State"]?.hasPrefix("Slave has read all relay log") == true
+            return isIdle || current.hasPrefix("relay.") ? nil : "applying \(current)"
+        }
+    }
+
+    /// A replica disables the events that it receives, whether or not they were enabled.
+    private func disabledEvents(on server: MySQLServer) async throws(PortError) -> [String] {
+        try await server.values(
+            "SELECT CONCAT(event_schema, '.', event_name) FROM information_schema.events WHERE status LIKE '%SIDE_DISABLED'"
+        )
+    }
+}
