@@ -10,8 +10,12 @@ struct BackupOutline {
         let text: String
 
         var conflicts: Bool {
-            TextFile.exists(path)
-                && (try? TextFile.read(path))?.trimming(while: \.isNewline) != text.trimming(while: \.isNewline)
+            TextFile.exists(path) && (try? TextFile.read(path)).map(Self.settings) != Self.settings(in: text)
+        }
+
+        /// Without the hook `verify`, which differs between releases.
+        private static func settings(in text: String) -> [Substring] {
+            text.split(whereSeparator: \.isNewline).filter { !$0.hasPrefix("  verify: {command: ") }
         }
     }
 
@@ -266,9 +270,12 @@ extension BackupOutline {
     /// A command that fails unless the database accepts a write and every table can be read; empty without a local PostgreSQL.
     private var verification: [String] {
         guard found.engine == .postgres, let database else { return [] }
+        // The lock table may not hold all tables and indexes at once. The application may drop a table meanwhile.
         let read: String = """
-            SELECT 'readable tables: ' || count(query_to_xml(format('SELECT 1 FROM %s LIMIT 1', oid::regclass), false, false, '')) \
-            FROM pg_class WHERE relkind = 'r' AND relpersistence <> 't' AND oid >= 16384
+            DO $$DECLARE name text; total int = 0; BEGIN \
+            FOR name IN SELECT oid::regclass FROM pg_class WHERE relkind = 'r' AND relpersistence <> 't' AND oid >= 16384 LOOP \
+            BEGIN EXECUTE format('SELECT FROM ONLY %s LIMIT 1', name); total = total + 1; EXCEPTION WHEN undefined_table THEN END; \
+            COMMIT; END LOOP; RAISE INFO 'readable tables: %', total; END$$
             """
         // A database may be read-only by default on purpose, and its event triggers must not see the test.
         let writable: String =
