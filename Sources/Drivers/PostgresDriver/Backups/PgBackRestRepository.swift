@@ -73,6 +73,31 @@ struct PgBackRestRepository: BackupSource {
         }
     }
 
+    /// That of the newest archived segment; 0 if there is none. It is much cheaper than a scan.
+    func newestTimeline(within limit: Duration) async throws(BackupFault) -> Int {
+        let (stanzas, _): ([Stanza], String?) = try await decoded(["info"], until: SystemTime().instant + limit)
+        if let fault = stanzas.first?.fault { throw fault }
+        let current: Stanza.Archive? = stanzas.first?.archive.max { $0.database.id < $1.database.id }
+        return current?.max.flatMap { WALFileName($0)?.timeline } ?? 0
+    }
+
+    /// The millisecond after the last commit in these segments, which are ordered newest first. `nil` if there is none,
+    /// or if they cannot be read, as on a host without the server's data.
+    func lastCommit(in segments: [String], by programs: String, within limit: Duration) async -> Timestamp? {
+        let script: String = #"""
+            own=$(mktemp -d) || exit; trap 'rm -r "$own"' EXIT
+            for segment; do
+                \#(ShellText.line(program)) --no-archive-async archive-get "$segment" "$own/$segment" || exit
+                "$0" --rmgr=Transaction "$own/$segment" 2>/dev/null | grep 'desc: COMMIT' | tail -n 1 | cut -c 1-300 | grep . && exit
+                rm "$own/$segment"
+            done
+            """#
+        let words: [String] = ["sh", "-c", script, "\(programs)/pg_waldump"] + segments
+        let (_, line): (CommandEnd, String) = await OwnerPrograms(user: user, limit: limit).end(of: words)
+        guard let match = line.firstMatch(of: #/desc: COMMIT.*? ([\d-]{10}) ([\d:]{8}\.\d{3})/#) else { return nil }
+        return Timestamp(written: "\(match.1)T\(match.2)Z").map { $0 + .milliseconds(1) }
+    }
+
     /// Runs a command that writes.
     ///
     /// - Throws: ``PortError/Code/rejected`` only if another pgBackRest holds the stanza's lock.
@@ -259,6 +284,8 @@ private struct Stanza: Decodable {
         /// Such as `15-1`.
         var id: String
         var database: Database
+        /// The name of its last segment.
+        var max: String?
     }
 
     struct Interval<Bound: Decodable>: Decodable {
