@@ -8,6 +8,9 @@ const char *const host_script_add_controllers = (const char[]){
 const char *const host_script_applications = (const char[]){
 #embed "Files/applications.sh" suffix(, 0)
 };
+const char *const host_script_archiving = (const char[]){
+#embed "Files/archiving.sh" suffix(, 0)
+};
 const char *const host_script_backups = (const char[]){
 #embed "Files/backups.sh" suffix(, 0)
 };

@@ -28,6 +28,7 @@ struct HostScript: Sendable {
     // The steps of commands.
     static let addControllers = HostScript(host_script_check_configuration, host_script_add_controllers)
     static let applications = HostScript(host_script_check_configuration, host_script_applications)
+    static let archiving: HostScript = HostScript(host_script_find_database, host_script_archiving)
     static let changeAddress = HostScript(host_script_change_address)
     static let findDatabase: HostScript = HostScript(host_script_find_database)
     static let history = HostScript(host_script_history)

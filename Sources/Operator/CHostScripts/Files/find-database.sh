@@ -101,4 +101,4 @@ any_server() {
     esac
 }
 
-command -v restic >/dev/null || refuse "restic is not installed; install version 0.14 or newer"
+need_restic() { command -v restic >/dev/null || refuse "restic is not installed; install version 0.14 or newer"; }

@@ -3,6 +3,7 @@
 /// The scripts in Files, as NUL-terminated UTF-8.
 extern const char *_Nonnull const host_script_add_controllers;
 extern const char *_Nonnull const host_script_applications;
+extern const char *_Nonnull const host_script_archiving;
 extern const char *_Nonnull const host_script_backups;
 extern const char *_Nonnull const host_script_bundle;
 extern const char *_Nonnull const host_script_certificates;

@@ -6,20 +6,36 @@ import FoundationEssentials
 import PlanFile
 import Ports
 
-/// `holdfast init --repository`: writes a standalone plan for this server, and takes its first backups.
+/// `holdfast init --repository`: writes a standalone plan for this server, and takes, tests and schedules its backups.
 struct BackupInit {
     private struct Report: Encodable {
-        var outcome: String = "done"
+        var outcome: String
         var plan: String
         var backups: [String]
         /// The files that a recovery on another server needs.
         var keep: [String]
         var next: [String]
         var warnings: [String]
+        /// Whether any second can be restored.
+        var pointInTime: Bool
+        /// `passed` or `failed`; `nil` if none has run.
+        var drill: String?
+        var scheduled: Bool
         /// Only with Compose.
         var contents: [ComposeSurvey.Item]?
         var downtime: String?
         var recover: String?
+    }
+
+    /// What has been set up, for the report.
+    private struct Progress {
+        var kept: [String] = []
+        var downtime: String?
+        var archive: PgBackRestSetUp?
+        /// Why there is no ``archive``.
+        var obstacle: ArchivingObstacle?
+        var drill: HostAnswer?
+        var isScheduled: Bool = false
     }
 
     let command: InitCommand
@@ -41,12 +57,17 @@ struct BackupInit {
         }
         if command.docker.dryRun { return }
         try await project?.chooseCheck(web: command.answers.settings.web, text: command.docker.contains, interview)
-        let outline: BackupOutline = try BackupOutline(command, settings, found, project)
+        var outline: BackupOutline = try BackupOutline(command, settings, found, project)
         guard !TextFile.exists(outline.paths.moved) else {
             throw CommandFailure(
                 .refused,
                 "a cluster has taken over \(outline.application); set up backups in its agent.yaml"
             )
+        }
+        var done: Progress = try await chooseMethod(outline, found)
+        outline.usesPgBackRest = done.archive != nil
+        if project == nil, done.archive == nil || !outline.directories.isEmpty {
+            _ = try await FoundDatabase.call(["need_restic"], on: host)
         }
         let files: [BackupOutline.File] = try outline.files(for: repository, variables: environment.variables)
         for file in files where file.conflicts {
@@ -67,26 +88,72 @@ struct BackupInit {
         }
         try await prepare(outline, found, on: host)
         let backups = try ServerBackups(outline.paths, in: environment)
-        var downtime: String?
+        if let archive = done.archive {
+            let secret: String = try TextFile.read(password).trimming(while: \.isWhitespace)
+            if try await archive.writeConfiguration(password: secret) { provisional.append(archive.configurationFile) }
+            try await archive.createStanza()
+        }
         // The correction may change the databases, and with them the default name of the password file.
         let naming: String = project == nil ? " with --application \(outline.application)" : ""
+        let remedy: String = "correct that, and run this command again\(naming); it uses the password in \(password)"
         for set in outline.sets {
-            progress("taking the backup \(set)")
-            let remedy: String =
-                "correct that, and run this command again\(naming); it uses the password in \(password)"
-            downtime = try await backups.take(set, in: BackupOutline.region, option: "--init", remedy: remedy)
+            var archive: PgBackRestSetUp? = set == "main" ? done.archive : nil
+            do throws(CommandFailure) {
+                if archive?.needsRestart == true { progress("restarting PostgreSQL to archive its WAL") }
+                try await archive?.startArchiving()
+                // Its WAL continues earlier backups, and a new server needs it to take them over.
+                if archive?.isEstablished == true { archive = nil }
+                progress("taking the backup \(set)")
+                done.downtime = try await backups.take(set, in: BackupOutline.region, option: "--init", remedy: remedy)
+            } catch {
+                if let (isUndone, notice) = await archive?.undo() {
+                    if !isUndone { provisional = [] }
+                    if let notice { environment.warn(notice) }
+                }
+                throw error
+            }
             provisional = []
         }
-        if let downtime { progress("downtime: \(downtime)") }
-        let isScheduled: Bool = project == nil ? false : await backups.installTimer()
+        if let downtime = done.downtime { progress("downtime: \(downtime)") }
+        if !command.backups.backupOnly {
+            // That of a Compose application starts all its services, and is left to the timer.
+            if project == nil {
+                progress("testing a restore")
+                done.drill = await backups.drill(BackupOutline.drill)
+            }
+            done.isScheduled = await backups.installTimer()
+        }
         let settingFiles: [String] = try command.backups.engineSettings.filter { $0.key.hasSuffix("_file") }.values
             .sorted()
-        let logins: [String?] = [outline.path("s3"), command.backups.dsnFile] + settingFiles
-        var kept: [String] = [password]
+        let logins: [String?] =
+            [outline.path("s3"), command.backups.dsnFile, done.archive?.configurationFile] + settingFiles
+        done.kept = [password]
         // The backup of a Compose application includes its plan.
-        kept += files.map(\.path).filter { project == nil || !$0.hasSuffix(".yaml") }
-        for case let path? in logins where TextFile.exists(path) { kept.append(path.asAbsolutePath) }
-        try report(outline, found, keeping: kept.unique, downtime: downtime, isScheduled: isScheduled)
+        done.kept += files.map(\.path).filter { project == nil || !$0.hasSuffix(".yaml") }
+        for case let path? in logins where TextFile.exists(path) { done.kept.append(path.asAbsolutePath) }
+        try report(outline, found, done)
+    }
+
+    private func chooseMethod(_ outline: BackupOutline, _ found: FoundDatabase) async throws(CommandFailure) -> Progress
+    {
+        var chosen = Progress()
+        switch try await PgBackRestSetUp.choose(for: self, outline, found) {
+        case .success(let archive)?: chosen.archive = archive
+        case .failure(let obstacle)?: chosen.obstacle = obstacle
+        case nil: break
+        }
+        guard found.engine == .postgres, chosen.archive == nil, outline.database == nil else { return chosen }
+        let cause: String = chosen.obstacle.map { "; the whole server cannot be backed up, because \($0.text)" } ?? ""
+        throw CommandFailure(.usage, "add --database with one of: \(found.databases.joined(separator: ", "))\(cause)")
+    }
+
+    /// Whether the operator allows one restart of the database.
+    func mayRestart() async -> Bool {
+        guard !command.backups.restart, interview.isAsking else { return command.backups.restart }
+        environment.terminal.write(
+            "Point-in-time recovery needs one restart of the database, which disconnects its clients. Restart it now? [yes/no]: "
+        )
+        return ["y", "yes"].contains(await environment.typedLine()?.lowercased())
     }
 
     private func create(_ path: String, _ text: String) throws(CommandFailure) {
@@ -150,22 +217,20 @@ struct BackupInit {
 
     private func progress(_ text: String) { if command.output.output == .text { environment.print(StyledText(text)) } }
 
-    private func report(
-        _ outline: BackupOutline,
-        _ found: FoundDatabase,
-        keeping kept: [String],
-        downtime: String?,
-        isScheduled: Bool
-    ) throws(CommandFailure) {
+    private func report(_ outline: BackupOutline, _ found: FoundDatabase, _ done: Progress) throws(CommandFailure) {
+        let (kept, isScheduled, hasPassed): ([String], Bool, Bool?) = (
+            done.kept.unique, done.isScheduled, done.drill?.hasSucceeded
+        )
         let plan: String = command.dir == nil ? outline.paths.planName : ShellText.word(outline.paths.plan)
-        var next: [String] = ["holdfast drill run \(plan) \(BackupOutline.drill)"]
+        var next: [String] = hasPassed == true ? [] : ["holdfast drill run \(plan) \(BackupOutline.drill)"]
         if !isScheduled { next.append("holdfast schedule install \(plan)") }
         var warnings: [String] = outline.project.map { cautions(outline, $0) } ?? []
         if outline.project == nil, found.engine == nil {
             warnings.append("no running database was found, so only files are backed up")
         }
         let others: [String] = found.databases.filter { $0 != outline.database }
-        if outline.database != nil, !others.isEmpty {
+        if let obstacle = done.obstacle { warnings.append(obstacle.warning(for: outline.paths)) }
+        if outline.database != nil, done.archive == nil, !others.isEmpty {
             warnings.append("these databases are not backed up: \(others.joined(separator: ", "))")
         }
         if outline.project == nil, command.answers.settings.job.isEmpty { warnings.append(BackupSettings.noJobWarning) }
@@ -178,31 +243,52 @@ struct BackupInit {
             StyledText("Keep copies of these files off this server. \(BackupSettings.keepNotice)"),
         ]
         lines += kept.map { StyledText("  \($0)") }
-        let schedule: String = outline.settings.schedule
-        let heading: String =
+        if hasPassed == true { lines.insert(StyledText("Its restore has passed a drill.", .good), at: 1) }
+        var schedule: String = outline.settings.schedule
+        if let archive = done.archive {
+            schedule = outline.directories.isEmpty ? "every day" : "every day, and one of the files \(schedule)"
+            let interval: String = archive.archivingInterval.text
+            lines.append(
+                StyledText(
+                    "PostgreSQL archives its WAL at least every \(interval). To restore the whole server to any second:"
+                )
+            )
+            lines.append(StyledText("  holdfast run \(plan) restore --input to=TIME", .strong))
+        }
+        let timer: String =
             isScheduled
-            ? "A timer takes a backup \(schedule). Next, test a restore:"
-            : "Next, test a restore, then schedule a backup \(schedule):"
-        lines.append(StyledText(heading))
+            ? "A timer takes a backup \(schedule)." : "Once it is installed, a timer takes a backup \(schedule)."
+        lines.append(StyledText(next.isEmpty ? timer : "\(timer) Next:"))
         lines += next.map { StyledText("  \($0)", .strong) }
         var view: Report = Report(
+            outcome: hasPassed == false ? "failed" : "done",
             plan: outline.paths.plan,
             backups: outline.sets,
             keep: kept,
             next: next,
-            warnings: warnings
+            warnings: warnings,
+            pointInTime: done.archive != nil,
+            drill: hasPassed.map { $0 ? "passed" : "failed" },
+            scheduled: isScheduled
         )
         if let project = outline.project {
             let masked: String = repository.replacing(#/://[^:@]*:.*@/#, with: "://USER:PASSWORD@")
             let recover: String =
                 "holdfast recover \(ShellText.word(masked)) --password-file \(outline.application).password"
-            (view.contents, view.downtime, view.recover) = (project.survey.items, downtime, recover)
+            (view.contents, view.downtime, view.recover) = (project.survey.items, done.downtime, recover)
             let access: String =
                 repository.hasPrefix("s3:") ? "AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY" : "access to the repository"
             lines.append(StyledText("Keep this command too. It recovers on a blank server that has \(access):"))
             lines.append(StyledText("  \(recover)", .strong))
         }
+        let failure: String? = done.drill.flatMap {
+            $0.hasSucceeded ? nil : $0.lines.suffix(12).joined(separator: "\n")
+        }
+        if let failure { view.warnings.append(failure) }
         try command.output.show(view, in: environment, as: lines)
         if command.output.output == .text { warnings.forEach(environment.warn) }
+        guard let failure else { return }
+        let error = CommandFailure(.failed, "the backup is taken, but its drill failed:\n\(failure)")
+        throw command.output.output == .text ? error : error.alreadyShown
     }
 }

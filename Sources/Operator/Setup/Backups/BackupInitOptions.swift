@@ -7,7 +7,7 @@ import FoundationEssentials
 struct BackupInitOptions: ParsableArguments {
     @Option(
         help: ArgumentHelp(
-            "The restic repository for scheduled backups. In a cluster, name one for both regions, or repeat it as REGION=LOCATION.",
+            "Where scheduled backups go, written as for restic. In a cluster, name one for both regions, or repeat it as REGION=LOCATION.",
             valueName: "location"
         )
     )
@@ -68,6 +68,17 @@ struct BackupInitOptions: ParsableArguments {
     @Flag(help: "With --repository: accept a directory as a repository.")
     var allowLocal: Bool = false
 
+    @Flag(
+        help: "With --repository, without a cluster: restart the database once, if point-in-time recovery needs that."
+    )
+    var restart: Bool = false
+
+    @Flag(help: "With --repository, without a cluster: take dumps, even if point-in-time recovery is possible.")
+    var dumps: Bool = false
+
+    @Flag(help: "With --repository, without a cluster: stop after the first backup, without a drill or a timer.")
+    var backupOnly: Bool = false
+
     var namesMySQL: Bool { mysql || mysqlSocket != nil || mysqlDefaultsFile != nil }
 
     /// Keys that end in `_file` are paths.
@@ -90,6 +101,7 @@ struct BackupInitOptions: ParsableArguments {
         let options: KeyValuePairs<String, Bool> = [
             "rpo": rpo != nil, "dsn-file": dsnFile != nil, "mysql": namesMySQL, "allow-local": allowLocal,
             "password-file": passwordFile != nil, "engine": engine != nil, "engine-setting": !engineSetting.isEmpty,
+            "restart": restart, "dumps": dumps, "backup-only": backupOnly,
         ]
         guard let option = options.first(where: \.value) else { return }
         throw CommandFailure(.usage, "--\(option.key) needs --repository")
@@ -103,6 +115,7 @@ extension InitCommand {
             "from": from != nil, "aws": stack.aws != nil, "kubernetes": kubernetes.kubernetes,
             "watch-only": answers.settings.watchOnly, "dsn-file": backups.dsnFile != nil, "mysql": backups.namesMySQL,
             "engine": backups.engine != nil, "engine-setting": !backups.engineSetting.isEmpty,
+            "restart": backups.restart, "dumps": backups.dumps, "backup-only": backups.backupOnly,
         ]
         guard let option = options.first(where: \.value) else { return }
         let remedy: String = "remove one of them; to configure backups yourself, see restore/taking.md in the guide"
@@ -136,6 +149,9 @@ extension InitCommand {
         ]
         if named.count(where: \.self) > 1 {
             throw CommandFailure(.usage, "name one database server, and give each other one a plan of its own")
+        }
+        if backups.restart, backups.dumps {
+            throw CommandFailure(.usage, "dumps need no restart; remove --restart or --dumps")
         }
         if backups.engine == nil, !backups.engineSetting.isEmpty {
             throw CommandFailure(.usage, "--engine-setting needs --engine")

@@ -22,8 +22,10 @@ struct BackupOutline {
     let application: ApplicationID
     let paths: StandalonePaths
     let settings: BackupSettings
-    /// `nil` unless it is of PostgreSQL.
+    /// `nil` unless it is one database of PostgreSQL.
     let database: String?
+    /// Whether pgBackRest backs up the whole server.
+    var usesPgBackRest: Bool = false
     /// By the names of their backups.
     let directories: [(name: String, path: String)]
     let project: FoundProject?
@@ -90,10 +92,7 @@ struct BackupOutline {
             if found["database"].contains(given) { return given }
             throw CommandFailure(.usage, "--database: \(given) was not found; \(given.remedy(among: found.databases))")
         }
-        guard found.databases.count == 1 else {
-            throw CommandFailure(.usage, "add --database with one of: \(found.databases.joined(separator: ", "))")
-        }
-        return found.databases.first
+        return found.databases.count == 1 ? found.databases.first : nil
     }
 
     private static func directories(_ given: [String], outside own: String) throws(CommandFailure) -> [(
@@ -157,7 +156,10 @@ extension BackupOutline {
             "objectives: {rto: 1h, rpo: \(settings.rpo.text)}", "regions:", "  \(Self.region): {role: active}",
             "checks:",
         ]
-        lines += sets.map { "  backup-\($0): {uses: backup, with: {backup: \($0)}}" }
+        // The check of an archive waits for the newest WAL, and lists a week of it.
+        lines += sets.map {
+            "  backup-\($0): {uses: backup, with: {backup: \($0)}\(usesPgBackRest && $0 == "main" ? ", every: 5m, timeout: 2m" : "")}"
+        }
         lines += ["scenarios:", "  restore-test:", "    runbook:"]
         lines += sets.map { step("test", of: $0) }
         lines += [
@@ -227,7 +229,10 @@ extension BackupOutline {
     private func commands(_ restic: [String]) -> [String] {
         let take: String = "    take: \(FlowYAML.mapping(adding: settings.take))"
         var lines: [String] = ["backups:"]
-        if found.engine != nil || project != nil {
+        if usesPgBackRest {
+            lines += ["  main:", "    \(source)", "    \(PgBackRestSetUp.entry(of: application))"]
+            lines.append("    take: \(FlowYAML.mapping(adding: settings.takeBesideLog))")
+        } else if found.engine != nil || project != nil {
             lines += project != nil ? ["  \(FoundProject.backup):"] : ["  main:", "    \(source)"]
             lines += restic.map { "    \($0)" }
             lines.append(take)
@@ -269,7 +274,7 @@ extension BackupOutline {
 
     /// A command that fails unless the database accepts a write and every table can be read; empty without a local PostgreSQL.
     private var verification: [String] {
-        guard found.engine == .postgres, let database else { return [] }
+        guard found.engine == .postgres, let database = database ?? found.databases.first else { return [] }
         // The lock table may not hold all tables and indexes at once. The application may drop a table meanwhile.
         let read: String = """
             DO $$DECLARE name text; total int = 0; BEGIN \

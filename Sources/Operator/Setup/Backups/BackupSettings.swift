@@ -31,9 +31,13 @@ struct BackupSettings: Hashable, Sendable {
         let nightly: [String] = [
             "every: 1d", #"window: "03:00-04:00""#, "retention: {within: 7d, weekly: 4, monthly: 6}",
         ]
-        let entries: [String] = isNightly ? nightly : ["every: \(every.text)", "retention: {within: 7d}"]
-        return entries + (allowsLocal ? ["allow_local: true"] : [])
+        return (isNightly ? nightly : ["every: \(every.text)", "retention: {within: 7d}"]) + locality
     }
+
+    /// The same where an archived log meets the RPO, so that backups only shorten a restore.
+    var takeBesideLog: [String] { ["every: 1d", "retention: {within: 7d}"] + locality }
+
+    private var locality: [String] { allowsLocal ? ["allow_local: true"] : [] }
 
     func validate(repository: String) throws(CommandFailure) {
         guard repository.wholeMatch(of: #/(?:/|local:/|(?:s3|sftp|rest|b2|azure|gs|swift|rclone):).+/#) != nil else {

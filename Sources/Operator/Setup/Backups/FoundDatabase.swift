@@ -4,7 +4,7 @@ import Domain
 import Ports
 
 /// What ``HostScript/findDatabase`` reports about the database to back up.
-struct FoundDatabase {
+struct FoundDatabase: Sendable {
     enum Engine: String { case postgres, hosted, other }
 
     private let lines: [String]
@@ -29,9 +29,11 @@ struct FoundDatabase {
     }
 
     /// Calls a function of the script. Its arguments go through standard input, so they may be secret.
-    static func call(_ words: [String], on host: any StandaloneHost) async throws(CommandFailure) -> FoundDatabase {
+    static func call(_ words: [String], of script: HostScript = .findDatabase, on host: any StandaloneHost)
+        async throws(CommandFailure) -> FoundDatabase
+    {
         let line: String = words.map(ShellText.word).joined(separator: " ")
-        let answer: HostAnswer = await host.run(["sh"], input: "\(HostScript.findDatabase.text)\(line)\n")
+        let answer: HostAnswer = await host.run(["sh"], input: "\(script.text)\(line)\n")
         guard answer.hasSucceeded else {
             throw CommandFailure(.failed, answer.lines.filter { !$0.hasPrefix("fact ") }.joined(separator: "\n"))
         }
@@ -61,8 +63,7 @@ struct FoundDatabase {
             )
         }
         let running: [String] = named == nil ? host.engines.filter(\.value).keys.sorted() : []
-        // Without a function, the script only checks for restic.
-        var found: FoundDatabase = try await call(named == nil ? ["any_server"] + running : [], on: host)
+        var found: FoundDatabase = named == nil ? try await call(["any_server"] + running, on: host) : absent
         guard let engine = named ?? found["other"].first else { return found }
         let given: [String: String] = try options.engineSettings
         do throws(PortError) {

@@ -17,20 +17,36 @@ package struct ServerBackups {
     package func take(_ set: String, in region: RegionID, option: String, remedy: String) async throws(CommandFailure)
         -> String?
     {
-        // The timer will not have this shell's other variables either.
-        var words: [String] = ["env", "-i"]
-        for (name, value) in environment.variables.sorted(by: { $0.key < $1.key })
-        where ["PATH", "HOME", "LD_LIBRARY_PATH"].contains(name) || ComposeDefinition.dockerVariables.contains(name) {
-            words.append("\(name)=\(value)")
-        }
-        words += [host.program, "agent", "backup", "take", set, option, "--config", paths.agentFile(of: region)]
-        let answer: HostAnswer = await host.run(words, input: "")
+        let answer: HostAnswer = await run(
+            "agent",
+            "backup",
+            "take",
+            set,
+            option,
+            "--config",
+            paths.agentFile(of: region)
+        )
         guard answer.hasSucceeded else {
             let reason: String = answer.lines.suffix(5).joined(separator: "\n")
             throw CommandFailure(.failed, "the backup \(set) failed:\n\(reason)\n\(remedy)")
         }
         let mark: String = "::output downtime="
         return answer.lines.last { $0.hasPrefix(mark) }.map { String($0.dropFirst(mark.count)) }
+    }
+
+    /// Runs the plan's drill.
+    func drill(_ name: String) async -> HostAnswer {
+        await run("drill", "run", paths.plan, name, "--reason", "started by init")
+    }
+
+    /// Runs `holdfast` without most of this shell's variables, which the timer will not have either.
+    private func run(_ arguments: String...) async -> HostAnswer {
+        var words: [String] = ["env", "-i"]
+        for (name, value) in environment.variables.sorted(by: { $0.key < $1.key })
+        where ["PATH", "HOME", "LD_LIBRARY_PATH"].contains(name) || ComposeDefinition.dockerVariables.contains(name) {
+            words.append("\(name)=\(value)")
+        }
+        return await host.run(words + [host.program] + arguments, input: "")
     }
 
     /// Returns whether the timer runs.

@@ -44,7 +44,8 @@ struct InitCommand: RunnableCommand {
             --standby west=10.2.0.8,10.2.0.9 --witness witness=10.3.0.9 --cnpg east=shop-east --cnpg west=shop-west
 
             With --repository and no cluster name, it backs up only this server. It finds the database, writes a \
-            standalone plan into the current directory, and takes the first backup.
+            standalone plan into the current directory, takes the first backup, tests its restore, and installs the \
+            timer. PostgreSQL gets point-in-time recovery with pgBackRest where that is possible, and dumps otherwise.
 
             In this mode, you can pass a data directory to --postgres. Use --files to back up a directory as well, and \
             --job to name a systemd unit that must be stopped during a restore:

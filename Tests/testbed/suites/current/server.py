@@ -24,7 +24,7 @@ class Server(Laptop):
 
     def init(self, options: str) -> None:
         """Takes the first backup."""
-        self.do(f"holdfast init --application shop --repository {REPOSITORY} --allow-local {options}")
+        self.do(f"holdfast init --application shop --repository {REPOSITORY} --allow-local --backup-only {options}")
         snapshots: str = self.do(f"restic --repo {REPOSITORY} --password-file shop.password snapshots --json")
         expect_version("restic", *(snapshot["program_version"] for snapshot in json.loads(snapshots)))
 

@@ -41,7 +41,8 @@ def run(lab):
     primary.sql("CREATE TABLE orders AS SELECT generate_series(1, 500) AS number", "store")
     good, started = primary.sql(ORDERS, "store"), status(EAST)["postmaster_start_time"]
 
-    holdfast("init", "--postgres", primary.data, "--database", "store", "--repository", home / "repository", "--allow-local")
+    holdfast("init", "--postgres", primary.data, "--database", "store", "--repository", home / "repository", "--allow-local",
+             "--backup-only")
     expect("passed" in holdfast("drill", "run", "store.yaml", "weekly"), "the drill passes")
     primary.sql("DELETE FROM orders WHERE number % 2 = 0", "store")
     lab.wait_for("the damage to reach the standby", lambda: standby.sql(ORDERS, "store") != good)

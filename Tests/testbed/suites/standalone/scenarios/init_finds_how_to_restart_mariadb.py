@@ -20,9 +20,8 @@ def run(laptop):
     laptop.do("mkdir -m 700 /var/backups/mysql/data/lost+found")
     init = f"holdfast init --repository /var/backups/shop --allow-local --mysql-socket {SOCKET}"
     laptop.type(f"{init} --database shop").must_be(USAGE, "whole server")
-    laptop.do(init)
+    laptop.type(init).must_be(DONE, "passed a drill")
     expect("systemctl" not in laptop.read("shop.commands.yaml"), "a restore cannot stop another server")
-    laptop.type("holdfast drill run shop.yaml weekly").must_be(DONE, "passed")
     laptop.do(f"{SQL} 'UPDATE shop.orders SET id = 0'")
     laptop.do("holdfast run shop.yaml restore")
     expect(laptop.do(f"{SQL} 'SELECT id FROM shop.orders'").strip() == "7", "the restarted server has the restored data")

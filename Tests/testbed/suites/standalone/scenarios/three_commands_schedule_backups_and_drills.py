@@ -17,7 +17,7 @@ UNIT = "/etc/systemd/system/holdfast-schedule-shop"
 
 
 def run(laptop):
-    for place in "/etc/postgresql", "/var/lib/postgresql", "/var/log/postgresql", "/var/backups", "/run":
+    for place in "/etc/postgresql", "/var/lib/postgresql", "/var/log/postgresql", "/var/backups", "/var/tmp", "/run":
         programs.run("mount", "-t", "tmpfs", "tmpfs", place)
     laptop.user = "root"
     server = DebianServer(laptop)
@@ -57,14 +57,12 @@ def set_up(laptop):
     laptop.type(f"{init} /var/backups/shop --web 80/").must_be(USAGE, "--web is for a cluster")
     laptop.type(f"{init} /var/backups/file/shop --allow-local").must_be(FAILED, "again")
     password = laptop.read("shop.password")
-    laptop.type(f"{init} /var/backups/shop --allow-local").must_be(DONE, "shop.password", "every 10m")
+    laptop.type(f"{init} /var/backups/shop --allow-local").must_be(DONE, "shop.password", "every 10m", "passed a drill", "backups are dumps")
     laptop.type(f"{init} /var/backups/other --allow-local").must_be(REFUSED, "other contents")
     expect(laptop.read("shop.password") == password, "the password is kept")
     expect(laptop.file("shop.password").stat().st_mode & 0o077 == 0, "the password is private")
-    # The default is in /var/tmp, which other tests share.
-    edit(laptop, "shop.commands.yaml", "restore: {", "restore: {scratch: /var/lib/postgresql, ")
     laptop.type(READY).must_be(FAILED, "(files, main) are not being taken", "not run on this host yet", "schedule install shop.yaml")
-    laptop.type(TICK).must_be(DONE, "shop-1 passed")
+    laptop.do(TICK)
     expect("not being taken" not in laptop.do(READY), "ready has seen the schedule run")
     idle = laptop.type(TICK).must_be(DONE)
     expect(idle.text + idle.error == "", "it is silent when nothing is due")

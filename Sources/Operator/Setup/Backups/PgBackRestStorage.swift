@@ -1,0 +1,143 @@
+import Client
+import Domain
+
+/// Why `holdfast init` takes dumps instead of archiving WAL, and what would change that.
+struct ArchivingObstacle: Error, Hashable {
+    let reason: String
+    var remedy: String?
+
+    init(_ reason: String, remedy: String? = nil) { (self.reason, self.remedy) = (reason, remedy) }
+
+    var text: String { remedy.map { "\(reason) (\($0))" } ?? reason }
+
+    /// For the operator, once the plan has been written.
+    func warning(for paths: StandalonePaths) -> String {
+        let effect: String = "backups are dumps, without point-in-time recovery, because \(reason)"
+        guard let remedy else { return effect }
+        return "\(effect). To get it: \(remedy), delete \(paths.plan) and \(paths.commands), and repeat this command"
+    }
+}
+
+/// The pgBackRest repository for a restic location. It is a folder in that location, which backups of files may share.
+struct PgBackRestStorage: Hashable {
+    /// What decides how the storage is reached.
+    struct Context {
+        /// As in 2.45.
+        var minorVersion: Int
+        /// The home directory of the server's user.
+        var home: String
+        /// Those of the operator's shell.
+        var variables: [String: String]
+        /// The S3 key that an earlier `init` has saved.
+        var savedKey: String
+    }
+
+    /// Without the prefix `repo1-`. Some are secret.
+    private(set) var options: [String: String] = [:]
+    /// The location, if it is on this host.
+    private(set) var directory: String?
+
+    static let folder: String = "pgbackrest"
+
+    init(_ location: String, _ context: Context) throws(ArchivingObstacle) {
+        let path: Substring
+        if let match = location.wholeMatch(of: #/(?:local:)?(/.*)/#) {
+            (path, directory) = (match.1, String(match.1))
+        } else if let match = location.wholeMatch(of: #/s3:(?://|(https?)://)?([^/@]+)/([^/]+)(.*)/#) {
+            path = match.4
+            try useS3(String(match.2), bucket: String(match.3), isPlain: match.1 == "http", context)
+        } else if let match = location.wholeMatch(of: #/sftp://(?:([^@/]+)@)?([^:/]+)(?::(\d+))?/(/.*)/#) {
+            path = match.4
+            try useSFTP(match.2, user: match.1, context)
+            options["sftp-host-port"] = match.3.map(String.init)
+        } else if let match = location.wholeMatch(of: #/sftp:(?:([^@/]+)@)?([^:/]+):(/.*)/#) {
+            path = match.3
+            try useSFTP(match.2, user: match.1, context)
+        } else {
+            throw ArchivingObstacle("pgBackRest cannot use this kind of location", remedy: Self.otherStorage)
+        }
+        options["path"] = "/" + (path.split(separator: "/") + [Self.folder[...]]).joined(separator: "/")
+        guard !options.values.joined().contains(where: \.isNewline) else {
+            throw ArchivingObstacle("pgBackRest cannot use a setting with a line break", remedy: Self.otherStorage)
+        }
+    }
+
+    /// The same bucket in the region that an error of S3 names; `nil` if it names no other.
+    func redirected(by error: String) -> PgBackRestStorage? {
+        guard let match = error.firstMatch(of: #/(?:<Region>|x-amz-bucket-region: )([a-z0-9-]+)/#),
+            let region = options["s3-region"], region != match.1
+        else { return nil }
+        var moved: PgBackRestStorage = self
+        moved.options["s3-region"] = String(match.1)
+        if options["s3-endpoint"] == Self.endpoint(in: region) {
+            moved.options["s3-endpoint"] = Self.endpoint(in: String(match.1))
+        }
+        return moved
+    }
+
+    private mutating func useS3(_ host: String, bucket: String, isPlain: Bool, _ context: Context)
+        throws(ArchivingObstacle)
+    {
+        guard !isPlain || context.minorVersion >= 58 else {
+            throw ArchivingObstacle("pgBackRest before 2.58 reaches S3 only by HTTPS", remedy: "use s3:https://")
+        }
+        let isAWS: Bool = host.hasSuffix(".amazonaws.com")
+        let named: Substring? = host.firstMatch(of: #/[.-]([a-z]{2}(?:-[a-z]+)+-\d+)\./#)?.1
+        let region: String = named.map(String.init) ?? BackupSettings.awsRegion(in: context.variables) ?? "us-east-1"
+        let address: [String] = host.fields(separatedBy: ":", maxSplits: 1)
+        let endpoint: String = host == "s3.amazonaws.com" ? Self.endpoint(in: region) : address[0]
+        options = [
+            "type": "s3", "s3-bucket": bucket, "s3-region": region,
+            "s3-endpoint": isPlain ? "http://\(host)" : endpoint,
+            // A wildcard certificate does not cover a name with dots.
+            "s3-uri-style": isAWS && !bucket.contains(".") ? "host" : "path",
+        ]
+        if !isPlain { options["storage-port"] = address.dropFirst().first }
+        if let (id, secret) = Self.key(context) {
+            (options["s3-key"], options["s3-key-secret"]) = (id, secret)
+        } else if isAWS {
+            options["s3-key-type"] = "auto"
+        } else {
+            throw ArchivingObstacle("there is no S3 key", remedy: "export AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY")
+        }
+    }
+
+    /// The key that restic would use; `nil` for an instance role.
+    private static func key(_ context: Context) -> (id: String, secret: String)? {
+        let variables: [String: String] = context.variables
+        let own: String? = (try? BackupSettings.credentials(in: variables)) ?? (try? TextFile.read(context.savedKey))
+        let shared: String =
+            variables[BackupSettings.credentialsVariable] ?? "\(variables["HOME"] ?? "/root")/.aws/credentials"
+        let profile: String = own == nil ? variables["AWS_PROFILE"] ?? "default" : "default"
+        let lines: [String] = (own ?? (try? TextFile.read(shared)) ?? "").split(whereSeparator: \.isNewline).map {
+            $0.filter { !$0.isWhitespace }
+        }
+        let section: ArraySlice<String> = lines.drop { $0 != "[\(profile)]" }.dropFirst().prefix { !$0.hasPrefix("[") }
+        func value(_ name: String) -> String? {
+            section.first { $0.hasPrefix("\(name)=") }.map { String($0.dropFirst(name.count + 1)) }
+        }
+        guard let id = value("aws_access_key_id"), let secret = value("aws_secret_access_key") else { return nil }
+        return (id, secret)
+    }
+
+    /// The server's user logs in with its own key, because root's may open much more than the backups.
+    private mutating func useSFTP(_ host: Substring, user: Substring?, _ context: Context) throws(ArchivingObstacle) {
+        guard context.minorVersion >= 48 else {
+            let remedy: String = "upgrade it, or \(Self.otherStorage)"
+            throw ArchivingObstacle("pgBackRest before 2.48 cannot use SFTP with known hosts", remedy: remedy)
+        }
+        let keys: [String] = ["ed25519", "ecdsa", "rsa"].map { "\(context.home)/.ssh/id_\($0)" }
+        guard let key = keys.first(where: TextFile.exists) else {
+            let remedy: String = "create \(keys[0]), and log in to \(host) with it once"
+            throw ArchivingObstacle("the server's user has no SSH key", remedy: remedy)
+        }
+        options = [
+            "type": "sftp", "sftp-host": String(host), "sftp-host-user": String(user ?? "root"),
+            "sftp-private-key-file": key, "sftp-host-key-hash-type": "sha256",
+        ]
+    }
+
+    private static func endpoint(in region: String) -> String { "s3.\(region).amazonaws.com" }
+
+    private static let otherStorage: String = "name S3 storage or a mounted directory"
+}
