@@ -10,16 +10,22 @@ struct BackupOutline {
         let text: String
 
         var conflicts: Bool {
-            TextFile.exists(path)
-                && (try? TextFile.read(path))?.trimming(while: \.isNewline) != text.trimming(while: \.isNewline)
+            TextFile.exists(path) && (try? TextFile.read(path)).map(Self.settings) != Self.settings(in: text)
+        }
+
+        /// Without the hook `verify`, which differs between releases.
+        private static func settings(in text: String) -> [Substring] {
+            text.split(whereSeparator: \.isNewline).filter { !$0.hasPrefix("  verify: {command: ") }
         }
     }
 
     let application: ApplicationID
     let paths: StandalonePaths
     let settings: BackupSettings
-    /// `nil` unless it is of PostgreSQL.
+    /// `nil` unless it is one database of PostgreSQL.
     let database: String?
+    /// Whether pgBackRest backs up the whole server.
+    var usesPgBackRest: Bool = false
     /// By the names of their backups.
     let directories: [(name: String, path: String)]
     let project: FoundProject?
@@ -86,10 +92,7 @@ struct BackupOutline {
             if found["database"].contains(given) { return given }
             throw CommandFailure(.usage, "--database: \(given) was not found; \(given.remedy(among: found.databases))")
         }
-        guard found.databases.count == 1 else {
-            throw CommandFailure(.usage, "add --database with one of: \(found.databases.joined(separator: ", "))")
-        }
-        return found.databases.first
+        return found.databases.count == 1 ? found.databases.first : nil
     }
 
     private static func directories(_ given: [String], outside own: String) throws(CommandFailure) -> [(
@@ -153,7 +156,10 @@ extension BackupOutline {
             "objectives: {rto: 1h, rpo: \(settings.rpo.text)}", "regions:", "  \(Self.region): {role: active}",
             "checks:",
         ]
-        lines += sets.map { "  backup-\($0): {uses: backup, with: {backup: \($0)}}" }
+        // The check of an archive waits for the newest WAL, and lists a week of it.
+        lines += sets.map {
+            "  backup-\($0): {uses: backup, with: {backup: \($0)}\(usesPgBackRest && $0 == "main" ? ", every: 5m, timeout: 2m" : "")}"
+        }
         lines += ["scenarios:", "  restore-test:", "    runbook:"]
         lines += sets.map { step("test", of: $0) }
         lines += [
@@ -223,7 +229,10 @@ extension BackupOutline {
     private func commands(_ restic: [String]) -> [String] {
         let take: String = "    take: \(FlowYAML.mapping(adding: settings.take))"
         var lines: [String] = ["backups:"]
-        if found.engine != nil || project != nil {
+        if usesPgBackRest {
+            lines += ["  main:", "    \(source)", "    \(PgBackRestSetUp.entry(of: application))"]
+            lines.append("    take: \(FlowYAML.mapping(adding: settings.takeBesideLog))")
+        } else if found.engine != nil || project != nil {
             lines += project != nil ? ["  \(FoundProject.backup):"] : ["  main:", "    \(source)"]
             lines += restic.map { "    \($0)" }
             lines.append(take)
@@ -265,10 +274,13 @@ extension BackupOutline {
 
     /// A command that fails unless the database accepts a write and every table can be read; empty without a local PostgreSQL.
     private var verification: [String] {
-        guard found.engine == .postgres, let database else { return [] }
+        guard found.engine == .postgres, let database = database ?? found.databases.first else { return [] }
+        // The lock table may not hold all tables and indexes at once. The application may drop a table meanwhile.
         let read: String = """
-            SELECT 'readable tables: ' || count(query_to_xml(format('SELECT 1 FROM %s LIMIT 1', oid::regclass), false, false, '')) \
-            FROM pg_class WHERE relkind = 'r' AND relpersistence <> 't' AND oid >= 16384
+            DO $$DECLARE name text; total int = 0; BEGIN \
+            FOR name IN SELECT oid::regclass FROM pg_class WHERE relkind = 'r' AND relpersistence <> 't' AND oid >= 16384 LOOP \
+            BEGIN EXECUTE format('SELECT FROM ONLY %s LIMIT 1', name); total = total + 1; EXCEPTION WHEN undefined_table THEN END; \
+            COMMIT; END LOOP; RAISE INFO 'readable tables: %', total; END$$
             """
         // A database may be read-only by default on purpose, and its event triggers must not see the test.
         let writable: String =
