@@ -35,7 +35,7 @@ extension MySQLDefinition {
         located.data = ConfiguredPath(values[0])
         try process.requireAccess(beside: values[0])
         if method == "dump" {
-            found.log = .unavailable("its method is dump")
+            found.log = .unsupported
         } else if let obstacle = try await located.host.physicalObstacle() {
             guard method == nil else { throw PortError(.rejected, obstacle) }
             found.log = .unavailable("it is backed up with dumps, because \(obstacle)")

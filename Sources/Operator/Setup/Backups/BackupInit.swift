@@ -66,6 +66,9 @@ struct BackupInit {
         }
         var done: Progress = try await chooseMethod(outline, found)
         outline.usesPgBackRest = done.archive != nil
+        if let (engine, server) = found.other {
+            outline.method = await ServerMethod(of: engine, server, paths: outline.paths, for: self)
+        }
         if project == nil, done.archive == nil || !outline.directories.isEmpty {
             _ = try await FoundDatabase.call(["need_restic"], on: host)
         }
@@ -168,6 +171,7 @@ struct BackupInit {
             throw CommandFailure(.failed, "these options give an invalid plan; check --application and --alerts")
         }
         try host.writeAgentFile(of: BackupOutline.region, plan, outline.paths)
+        for change in try await outline.method?.prepare(on: host) ?? [] { progress(change) }
         guard found.engine == .postgres, command.backups.dsnFile == nil else { return }
         let change: FoundDatabase = try await FoundDatabase.call(["add_monitoring_role"] + found["data"], on: host)
         for role in change["role"] { progress("created the PostgreSQL role \(role), a member of pg_monitor") }
@@ -230,6 +234,7 @@ struct BackupInit {
         }
         let others: [String] = found.databases.filter { $0 != outline.database }
         if let obstacle = done.obstacle { warnings.append(obstacle.warning(for: outline.paths)) }
+        if let warning = outline.method?.warning { warnings.append(warning) }
         if outline.database != nil, done.archive == nil, !others.isEmpty {
             warnings.append("these databases are not backed up: \(others.joined(separator: ", "))")
         }
@@ -245,14 +250,12 @@ struct BackupInit {
         lines += kept.map { StyledText("  \($0)") }
         if hasPassed == true { lines.insert(StyledText("Its restore has passed a drill.", .good), at: 1) }
         var schedule: String = outline.settings.schedule
-        if let archive = done.archive {
-            schedule = outline.directories.isEmpty ? "every day" : "every day, and one of the files \(schedule)"
-            let interval: String = archive.archivingInterval.text
-            lines.append(
-                StyledText(
-                    "PostgreSQL archives its WAL at least every \(interval). To restore the whole server to any second:"
-                )
-            )
+        let archiving: String? =
+            done.archive.map { "PostgreSQL archives its WAL at least every \($0.archivingInterval.text)" }
+            ?? (outline.method?.hasLog == true ? "The database's log is archived \(schedule)" : nil)
+        if let archiving {
+            schedule = outline.directories.isEmpty ? "every day" : "every day (of files \(schedule))"
+            lines.append(StyledText("\(archiving). To restore the whole server to any second:"))
             lines.append(StyledText("  holdfast run \(plan) restore --input to=TIME", .strong))
         }
         let timer: String =
@@ -267,7 +270,7 @@ struct BackupInit {
             keep: kept,
             next: next,
             warnings: warnings,
-            pointInTime: done.archive != nil,
+            pointInTime: archiving != nil,
             drill: hasPassed.map { $0 ? "passed" : "failed" },
             scheduled: isScheduled
         )

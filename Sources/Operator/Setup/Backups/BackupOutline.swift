@@ -26,6 +26,8 @@ struct BackupOutline {
     let database: String?
     /// Whether pgBackRest backs up the whole server.
     var usesPgBackRest: Bool = false
+    /// For another database than PostgreSQL.
+    var method: ServerMethod?
     /// By the names of their backups.
     let directories: [(name: String, path: String)]
     let project: FoundProject?
@@ -235,7 +237,8 @@ extension BackupOutline {
         } else if found.engine != nil || project != nil {
             lines += project != nil ? ["  \(FoundProject.backup):"] : ["  main:", "    \(source)"]
             lines += restic.map { "    \($0)" }
-            lines.append(take)
+            let withLog: [String] = settings.takeBesideLog + ["log_every: \(settings.every.text)"]
+            lines.append(method?.hasLog == true ? "    take: \(FlowYAML.mapping(adding: withLog))" : take)
         }
         for directory in directories {
             lines += ["  \(directory.name):", "    files:", "      path: \(FlowYAML.quoted(directory.path))"]
@@ -264,7 +267,7 @@ extension BackupOutline {
     private var source: String {
         if let (key, server) = found.other {
             let commands: [String] = server.commands.map { "\($0): \(FlowYAML.list($1))" }.sorted()
-            return "\(key): \(FlowYAML.mapping(server.settings, adding: commands))"
+            return "\(key): \(FlowYAML.mapping((method?.server ?? server).settings, adding: commands))"
         }
         var keys: [String: String] = ["replaces": "main"]
         keys["database"] = database
