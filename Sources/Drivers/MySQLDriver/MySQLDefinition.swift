@@ -30,7 +30,8 @@ package struct MySQLDefinition: DatabaseKind {
     package static let key: String = MySQLServer.name
     package static let engine: any DumpEngine.Type = MySQLServer.self
     package static let usualNames: String = "*.sql*"
-    package static let lockFiles: [String] = ["aria_log_control", "ibdata1"]
+    /// A clone closes the files that it has copied, which releases MySQL's locks on them.
+    package static let lockFiles: [String] = ["aria_log_control", "ibdata1", "ibtmp1", "#ib_16384_0.dblwr"]
     package static let usualSocket: String = "/run/mysqld/mysqld.sock"
 
     /// These belong to the server, and cannot be replaced one by one.

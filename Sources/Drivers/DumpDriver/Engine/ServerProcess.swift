@@ -33,7 +33,9 @@ package struct ServerProcess: Sendable {
         let origin: Substring? = words(in: "environ").first { $0.hasPrefix("PWD=") }?.dropFirst("PWD=".count)
         let program: String = (entry.appending("exe").target ?? program).replacing(#/ \(deleted\)$/#, with: "")
         let detached: [String] = ["sh", "-c", #"setsid -f "$@" </dev/null >/dev/null 2>&1"#, "sh"]
-        let line: [String] = launcher + [program] + words(in: "cmdline").dropFirst() + options
+        let arguments: ArraySlice<String> = words(in: "cmdline").dropFirst()
+        // The server may have been started by this very command.
+        let line: [String] = launcher + [program] + arguments + options.filter { !arguments.contains($0) }
         return ["stop": stop, "start": detached + ["env", "-C", String(origin ?? "/")] + line]
     }
 

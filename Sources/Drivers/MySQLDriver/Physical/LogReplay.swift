@@ -70,7 +70,8 @@ struct LogReplay {
     private var options: [String] {
         [
             "--init-file=\(copy.process.runDirectory)/init.sql", "--relay-log=\(relay)",
-            "--relay-log-index=\(relay).index", "--relay-log-purge=0", "--server-id=\(UInt32.max - 1)",
+            "--relay-log-index=\(relay).index", "--relay-log-purge=0", "--loose-replica-parallel-workers=0",
+            "--server-id=\(UInt32.max - 1)",
         ] + ["federated", "spider", "connect", "s3"].map { "--loose-plugin-\($0)=OFF" }
     }
 
@@ -128,20 +129,29 @@ struct LogReplay {
             START \(replica) SQL_THREAD
             """
         )
+        var idlePolls: Int = 0
         try await context.wait(.server, within: CommandLimits.day) { () async throws(PortError) -> String? in
             let rows: [[String]] = try await server.rows("SHOW \(replica) STATUS", options: ["--column-names"])
             let status: [String: String] = Dictionary(zip(rows.first ?? [], rows.last ?? [])) { $1 }
             let current: String = status["Relay_Log_File"] ?? ""
+            let state: String? = status["Slave_SQL_Running_State"] ?? status["Replica_SQL_Running_State"]
             guard (status["Slave_SQL_Running"] ?? status["Replica_SQL_Running"]) == "Yes" else {
                 // Its message may quote the data.
                 let problem: String = "error \(status["Last_SQL_Errno"] ?? "") in \(current)"
                 throw PortError(.rejected, "the binary log cannot be applied (\(problem)); choose an earlier time")
             }
-            // MySQL moves on to a file of its own once its workers are done. MariaDB has one thread, which stays there.
-            let isIdle: Bool = status["Slave_SQL_Running_State"]?.hasPrefix("Slave has read all relay log") == true
-            return isIdle || current.hasPrefix("relay.") ? nil : "applying \(current)"
+            // No position shows the end, because the last file may end without a transaction.
+            var isIdle: Bool = state?.contains("has read all relay log") == true
+            if isIdle, !flavor.isMariaDB { isIdle = try await server.rows(Self.busyWorkers).isEmpty }
+            // A worker may not have woken up for its last transaction yet.
+            idlePolls = isIdle ? idlePolls + 1 : 0
+            return idlePolls > (flavor.isMariaDB ? 0 : 1) ? nil : "applying \(current)"
         }
     }
+
+    /// Newer versions of MySQL always have a worker besides the thread that reads.
+    private static let busyWorkers: String =
+        "SELECT 1 FROM performance_schema.replication_applier_status_by_worker WHERE applying_transaction <> ''"
 
     /// A replica disables the events that it receives, whether or not they were enabled.
     private func disabledEvents(on server: MySQLServer) async throws(PortError) -> [String] {

@@ -67,11 +67,9 @@ struct FoundDatabase: Sendable {
         guard let engine = named ?? found["other"].first else { return found }
         let given: [String: String] = try options.engineSettings
         do throws(PortError) {
-            let server: FoundServer = try await host.findServer(of: engine, settings: given)
-            let settings: [String: String] = server.settings.merging(given) { $1 }
-            found.other = (
-                engine, FoundServer(databases: server.databases, settings: settings, commands: server.commands)
-            )
+            var server: FoundServer = try await host.findServer(of: engine, settings: given)
+            server.settings.merge(given) { $1 }
+            found.other = (engine, server)
         } catch {
             throw CommandFailure(
                 .failed,
