@@ -10,8 +10,10 @@ extension ResticTaker {
     package func archiveLog(as author: BackupAuthor, _ context: StepContext, confirm: Confirmation)
         async throws(PortError) -> Bool
     {
-        // The backup before the newest must reach it, so that no second between them is missing.
-        let starts: [String?] = try await backups(in: own).filter { $0.point != nil }.suffix(2).map {
+        // The backup before the newest must reach it, so that no second between them is missing. One that a fast clock
+        // has dated ahead is not the newest.
+        let now: Timestamp = SystemTime().wall
+        let starts: [String?] = try await backups(in: own).filter { $0.point != nil && $0.start <= now }.suffix(2).map {
             $0[ArchivedLog.startKey]
         }
         var log = ArchivedLog(try await logTaker.backups(in: own))

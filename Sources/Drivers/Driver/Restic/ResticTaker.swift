@@ -195,7 +195,8 @@ package struct ResticTaker: BackupTaker {
             if error.isResticLock { return false }
             throw error
         }
-        if withMaintenance, try await backups(in: own).flatMap(\.snapshots).count > Self.maxSnapshots {
+        for set in definition.logEvery == nil ? [self] : [self, logTaker] where withMaintenance {
+            guard try await set.backups(in: own).flatMap(\.snapshots).count > Self.maxSnapshots else { continue }
             let remedy: String = "shorten backups.\(name).take.retention, or start a new repository"
             throw PortError(
                 .rejected,

@@ -70,7 +70,7 @@ package struct TakeWorkflow: Sendable {
                 (record.attempts, record.failure) = (0, nil)
             } else {
                 try await attempt(options, of: generation, &record)
-                (record.retryAt, record.attempts, record.failure) = (nil, 0, nil)
+                (record.retryAt, record.attempts, record.failure, record.logFailure) = (nil, 0, nil, nil)
                 return try records.store(record)
             }
         } catch {
@@ -134,7 +134,13 @@ package struct TakeWorkflow: Sendable {
         }
         var failures: [PortError] = []
         if taker.definition.logEvery != nil {
-            do throws(PortError) { try await archiveLog(as: author, of: generation, &record) } catch {
+            do throws(PortError) {
+                try await archiveLog(as: author, of: generation, &record)
+                // As a failure, the next backup waits for its retry.
+                guard record.takenAt != nil else {
+                    throw PortError(.unavailable, "the server's log does not continue it; another backup will follow")
+                }
+            } catch {
                 failures.append(error)
             }
         }
@@ -234,8 +240,11 @@ package struct TakeWorkflow: Sendable {
     )
         async throws(PortError)
     {
-        try await copyAndCheck(as: author, generation)
-        try await readCopies(generation, &record)
+        do throws(PortError) {
+            async let _ = archiveLogMeanwhile(as: author, confirm: confirmation(of: generation))
+            try await copyAndCheck(as: author, generation)
+            try await readCopies(generation, &record)
+        }
         let now: Timestamp = clock.wall
         record.maintainedAt = min(record.maintainedAt ?? now, now)
         let interval: Duration = min(
@@ -306,6 +315,8 @@ package struct TakeWorkflow: Sendable {
             try await Self.run(while: confirmation(of: generation)) { () async throws(PortError) in
                 try await taker.copy(as: author, context)
             }
+            record.logFailure = nil
+            try records.store(record)
         } catch {
             record.logDueAt = clock.wall + interval / 4
             if context.interruption == nil { record.logFailure = error.message.shortened(to: Self.maxFailureLength) }
@@ -334,12 +345,12 @@ package struct TakeWorkflow: Sendable {
         let isContinuous: Bool = try await Self.run(while: confirm) { () async throws(PortError) in
             try await taker.archiveLog(as: author, context, confirm: confirm)
         }
-        (record.logDueAt, record.logFailure) = (start + interval, nil)
+        record.logDueAt = start + interval
         if !isContinuous { record.takenAt = nil }
         try records.store(record)
     }
 
-    /// Runs until it is cancelled, because a backup may take longer than the RPO.
+    /// Runs until it is cancelled, because a backup or its copy may take longer than the RPO.
     private func archiveLogMeanwhile(as author: BackupAuthor, confirm: BackupTaker.Confirmation) async {
         guard let interval = taker.definition.logEvery?.value else { return }
         let first: Duration = records.take.logDueAt.map { min($0 - clock.wall, interval) } ?? interval

@@ -50,7 +50,7 @@ struct PhysicalBackup {
         facts.space = chain.reduce(min(facts.point.bytes ?? 0, 1 << 60) + 250_000_000) {
             $0 + min($1.bytes, 1 << 48) * 2
         }
-        guard stored[ArchivedLog.startKey] != nil else { return }
+        guard !chain.isEmpty else { return }
         (facts.point.time, facts.point.ended) = (cut, cut)
         facts.point.until = chain.last?.until
     }
@@ -74,7 +74,11 @@ struct PhysicalBackup {
         try await BackupTool.run("mkdir", "-m", "700", "--", places.staging.path)
         async let log: Result<[String], PortError> = fetchLog(request, from: restic, into: server.site.work)
         try await restic.restore(part, into: places.staging.path)
-        try await BackupTool.run("mv", "-T", "--", places.staging.path + path, places.restored.path)
+        let files = Directory(path: Directory(resolving: places.staging.path).path + path)
+        guard Directory(resolving: files.path) == files else {
+            throw PortError(.damaged, "\(stored.name) has a symbolic link in place of its data directory")
+        }
+        try await BackupTool.run("mv", "-T", "--", files.path, places.restored.path)
         try await places.staging.remove()
         let reaches: Timestamp = request.selection.reaches
         let end: Timestamp? = reaches < request.selection.point.latest ? reaches : nil

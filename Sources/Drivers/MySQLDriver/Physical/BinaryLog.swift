@@ -57,6 +57,11 @@ struct BinaryLog {
         if variables["binlog_format"] == "STATEMENT" {
             return "its binary log has only statements; set binlog_format = ROW"
         }
+        let volatile: String =
+            "SELECT table_name FROM information_schema.tables WHERE engine = 'MEMORY' AND \(SQL.isOwn())"
+        if variables["binlog_format"] == "MIXED", let table = try await server.values("\(volatile) LIMIT 1").first {
+            return "a replay of its statements would find the MEMORY table \(table) empty; set binlog_format = ROW"
+        }
         if let name = ["encrypt_binlog", "binlog_encryption"].first(where: { variables[$0] == "ON" }) {
             return "its binary log is encrypted; turn \(name) off"
         }
@@ -108,13 +113,19 @@ struct BinaryLogFile {
 
     /// The offset of the first transaction from `start` on that belongs to that second or a later one; `nil` if it has none.
     func firstTransaction(since second: Int, from start: Int) throws(PortError) -> Int? {
-        guard let file = OpenFile(at: path) else { throw PortError(.unavailable, "\(path) cannot be read") }
+        var status: stat = stat()
+        guard stat(path, &status) == 0, let file = OpenFile(at: path) else {
+            throw PortError(.unavailable, "\(path) cannot be read")
+        }
+        // A session can set its own clock, but no transaction is later than its file.
+        let times: Range<Int> = second..<max(second, status.st_mtim.tv_sec + 2)
         var offset: Int = start
         while let block = file.bytes(at: offset, atMost: 1 << 20) {
             guard block.count >= Self.headerSize else { return nil }
             var index: Int = 0
             while index + Self.headerSize <= block.count {
-                if Self.transactionStarts.contains(block[index + 4]), Self.number(in: block, at: index) >= second {
+                if Self.transactionStarts.contains(block[index + 4]), times.contains(Self.number(in: block, at: index))
+                {
                     return offset + index
                 }
                 let size: Int = Self.number(in: block, at: index + 9)

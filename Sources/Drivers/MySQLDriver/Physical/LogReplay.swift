@@ -51,11 +51,12 @@ struct LogReplay {
     }
 
     private func stage(_ files: [String], password: String) async throws(PortError) {
+        // The server's user owns the target directory, so root only renames into it.
         let script: String = """
-            set -e; umask 077; run=$1 owner=$2; shift 2
-            cat >"$run/init.sql"
-            for file; do mv -- "$file" "$run/"; printf '%s\\n' "$run/${file##*/}"; done >"$run/relay.index"
-            chown -hR "$owner:" "$run"
+            set -e; umask 077; run=$1 owner=$2; shift 2; cd "$run/.."
+            cat >init.sql
+            for file; do printf '%s\\n' "$run/${file##*/}"; done >relay.index
+            for file in init.sql relay.index "$@"; do chown -h "$owner:" "$file"; mv -T -- "$file" "$run/${file##*/}"; done
             """
         let statements: String = """
             CREATE USER \(Self.account)@localhost IDENTIFIED BY '\(password)';

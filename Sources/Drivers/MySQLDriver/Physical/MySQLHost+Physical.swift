@@ -69,6 +69,10 @@ extension MySQLHost: PhysicalServer {
             try await production.patient.rows("CLONE LOCAL DATA DIRECTORY = '\(path)'")
             // From here on, the server's user cannot redirect what root reads and writes.
             try await place.run(["chown", "-hR", "--reference=/", directory.parent.path])
+            try await place.script(
+                #"chmod 700 "${1%/*}"; [ ! -L "$1" ] || { echo "$1 is a link" >&2; exit 1; }"#,
+                directory.path
+            )
         }
         let cut: Timestamp = SystemTime().wall
         if flavor.isMariaDB {
