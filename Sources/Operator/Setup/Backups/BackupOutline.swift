@@ -274,7 +274,7 @@ extension BackupOutline {
 
     /// A command that fails unless the database accepts a write and every table can be read; empty without a local PostgreSQL.
     private var verification: [String] {
-        guard found.engine == .postgres, let database = database ?? found.databases.first else { return [] }
+        guard found.engine == .postgres else { return [] }
         // The lock table may not hold all tables and indexes at once. The application may drop a table meanwhile.
         let read: String = """
             DO $$DECLARE name text; total int = 0; BEGIN \
@@ -287,10 +287,16 @@ extension BackupOutline {
             "SELECT name || ' for this test: ' || set_config(name, 'off', false) FROM pg_settings WHERE name = 'default_transaction_read_only' AND source = 'database'"
         let write: String =
             "BEGIN; SET LOCAL session_replication_role = replica; CREATE TEMP TABLE holdfast_verify (); ROLLBACK"
+        let tests: [String] = ["-c", "SET search_path = pg_catalog, pg_temp", "-c", writable, "-c", write, "-c", read]
+        guard let database else {
+            // A whole server may have other databases by the time of a restore.
+            let names: String =
+                "SELECT datname FROM pg_database WHERE datallowconn AND NOT datistemplate AND datconnlimit <> -2"
+            let list: String = HostScript.command(found["client"] + ["-0", "-d", "template1", "-c", names])
+            let each: String = #"\#(list) | xargs -0 -I @@ env PGDATABASE=@@ "$@""#
+            return ["bash", "-o", "pipefail", "-c", each, "bash"] + found["client"] + tests
+        }
         // psql takes a name with "=" or "://" for a connection string.
-        let connection: String = "dbname='\(database.escaping(["\\": "\\\\", "'": "\\'"]))'"
-        return found["client"] + [
-            "-d", connection, "-c", "SET search_path = pg_catalog, pg_temp", "-c", writable, "-c", write, "-c", read,
-        ]
+        return found["client"] + ["-d", "dbname='\(database.escaping(["\\": "\\\\", "'": "\\'"]))'"] + tests
     }
 }
