@@ -32,9 +32,6 @@ const char *const script_last_problem = (const char[]){
 const char *const script_list_files = (const char[]){
 #embed "Files/list-files.sh" suffix(, 0)
 };
-const char *const script_load_dump = (const char[]){
-#embed "Files/load-dump.sh" suffix(, 0)
-};
 const char *const script_logged_failures = (const char[]){
 #embed "Files/logged-failures.sh" suffix(, 0)
 };
@@ -82,7 +79,4 @@ const char *const script_ssh_connection = (const char[]){
 };
 const char *const script_stop_remote_hook = (const char[]){
 #embed "Files/stop-remote-hook.sh" suffix(, 0)
-};
-const char *const script_take_dump = (const char[]){
-#embed "Files/take-dump.sh" suffix(, 0)
 };

@@ -86,7 +86,7 @@ extension MongoDBServer: DumpEngine {
     package static func load(_ dump: BackupStream, into data: String, settings: [String], in container: Place)
         async throws(PortError) -> [String: UInt64]
     {
-        let copy = MongoDBCopy(at: container, data: data, work: "/tmp/holdfast", owner: nil)
+        let copy = MongoDBCopy(at: container, data: data, work: "\(container.scratch)/holdfast", owner: nil)
         try await copy.load(dump, options: settings, moment: .idle)
         let counts: [String: UInt64] = try await copy.client.count()
         try await copy.process.stop()

@@ -1,12 +1,13 @@
 import AgentFile
 import BackupStorage
-import CDriverScripts
 import Domain
 import Driver
+import DumpDriver
 import Glibc
 import Host
 import Ports
 import PostgreSQL
+import PostgresEngine
 
 /// Reads the dumps that Holdfast takes into restic: one database and, from a self-hosted server, its roles.
 struct TakenDumps: BackupSource {
@@ -28,8 +29,11 @@ struct TakenDumps: BackupSource {
         throw PortError(.rejected, "\(backup.name) is a dump, not a base backup")
     }
 
-    /// Downloads the dump, in which parallel jobs must seek, and the script with the roles, if it has one.
-    func fetch(_ backup: Backup, into copy: CopyDirectory) async throws(PortError) -> (dump: String, roles: String?) {
+    /// The paths of the dump and of the script with the roles, and what the dump should contain.
+    typealias Download = (dump: String, roles: String?, fingerprints: Fingerprints?)
+
+    /// The dump goes to the disk, because parallel jobs must seek in it.
+    func fetch(_ backup: Backup, into copy: CopyDirectory) async throws(PortError) -> Download {
         let all: [ResticBackup] = try await restic.backups(of: name, within: CommandLimits.day)
         guard let found = all.first(where: { $0.name == backup.name }) else {
             throw PortError(.rejected, "\(backup.name) is no longer in \(restic): choose another backup")
@@ -44,8 +48,29 @@ struct TakenDumps: BackupSource {
             }
         }
         return (
-            "\(copy.path)/expanded/\(Self.dumpFile)", backup.hasRoles ? "\(copy.path)/expanded/\(Self.rolesFile)" : nil
+            "\(copy.path)/expanded/\(Self.dumpFile)", backup.hasRoles ? "\(copy.path)/expanded/\(Self.rolesFile)" : nil,
+            backup.dump?.hasFingerprints == true ? await fingerprints(in: found, for: copy) : nil
         )
+    }
+
+    /// Without them, a recovery can still use the dump.
+    private func fingerprints(in backup: ResticBackup, for copy: CopyDirectory) async -> Fingerprints? {
+        var problem: String = "they are incomplete"
+        do throws(PortError) {
+            let lines: [String] = try await BackupStream(Self.fingerprintFile, of: backup, in: restic)
+                .tool(
+                    into: "head -c \(Self.maxFingerprintBytes) | sed 's/^/=\t/'",
+                    named: "restic",
+                    rejection: .damaged
+                )
+                .rows().map { $0[0] }
+            if let fingerprints = Fingerprints(lines: lines) { return fingerprints }
+        } catch {
+            problem = error.message
+        }
+        let evidence: String = "the fingerprints of \(backup.name) cannot be read: \(problem)"
+        copy.report(RecoveryFinding(.notChecked, "\(name).fingerprints", evidence, remedy: "take a new backup"))
+        return nil
     }
 
     private static func dump(in taken: ResticBackup) -> Backup? {
@@ -55,6 +80,7 @@ struct TakenDumps: BackupSource {
         backup.version = taken["pg_dump"].flatMap { Int($0) }
         backup.dump = Dump(format: .custom, database: database, version: backup.version)
         backup.dump?.monetaryLocale = taken["lc_monetary"]
+        backup.dump?.hasFingerprints = taken.parts.contains { $0.paths == ["/\(fingerprintFile)"] }
         backup.hasRoles = taken.parts.contains { $0.paths == ["/\(rolesFile)"] }
         (backup.condition, backup.hasExactTimes) = (.intact, true)
         backup.doubt = taken.doubt
@@ -63,6 +89,9 @@ struct TakenDumps: BackupSource {
 
     fileprivate static let dumpFile: String = "database.dump"
     fileprivate static let rolesFile: String = "roles.sql"
+    fileprivate static let fingerprintFile: String = "fingerprints"
+    /// Those of a million tables.
+    private static let maxFingerprintBytes: Int = 256 << 20
 }
 
 /// The database that `restore.replaces` and `restore.database` name, as the source of dumps.
@@ -75,60 +104,61 @@ struct DumpSource: ResticSource {
     }
 
     func isStandby() async throws(PortError) -> Bool {
-        let query: Command = try await client("psql", ["-XqAt", "-c", "SELECT pg_is_in_recovery()"])
-        let tool = BackupTool(query, named: "psql", within: .seconds(60))
-        return try await tool.reduce(into: true) { isStandby, line in
-            if line == "f" { isStandby = false }
-            return false
-        }
+        try await ask("pg_catalog.pg_is_in_recovery()", of: login()) != ["f"]
     }
 
     func content() async throws(PortError) -> ResticContent {
         let definition: RestoreDefinition = try backups.requireDefinition()
-        let (encoding, monetaryLocale): (String, String) = try await formats()
-        // Uncompressed, so that restic stores only what has changed.
-        var dump: Command = try await client(
-            "pg_dump",
-            ["--format=custom", "--compress=0", "--lock-wait-timeout=5min", "--encoding=\(encoding)"]
+        let login: Login = try await login()
+        let formats: [String] = try await ask(
+            "pg_catalog.getdatabaseencoding(), pg_catalog.current_setting('lc_monetary')",
+            of: login
         )
-        let psql: Command = try await client("psql", ["-XqAt", "-v", "ON_ERROR_STOP=1"])
-        let line: String = ShellText.line(psql.arguments)
-        let wrapper: [String] = ["bash", "-c", String(cString: script_take_dump), "bash", line]
-        dump.arguments = Command.withoutSecrets + Command.endingWithThis + wrapper + dump.arguments
-        dump.environment["PGCLIENTENCODING"] = encoding
-        var parts: [ResticContent.Part] = [.output(of: dump, named: TakenDumps.dumpFile)]
-        if try backups.production() != nil {
-            let script: String =
-                "SELECT \(RoleScript.beginning(overPlaceholders: true).sqlLiteral); \(RoleScript.rolesAndLogins)"
-            var roles: Command = psql
-            roles.environment["PGCLIENTENCODING"] = encoding
-            roles.arguments =
-                ["bash", "-c", #""$@" <<<"$0""#, "SET search_path = pg_catalog, pg_temp; \(script)"] + roles.arguments
-            parts.append(.output(of: roles, named: TakenDumps.rolesFile))
-        }
-        var facts: [String: String] = ["database": definition.queried, "lc_monetary": monetaryLocale]
+        guard formats.count == 2 else { throw PortError(.unavailable, "psql did not print the encoding of \(origin)") }
+        var facts: [String: String] = ["database": definition.queried, "lc_monetary": formats[1]]
         facts["pg_dump"] = await OwnerPrograms(user: definition.owner).version(in: definition.programsPath)?.description
-        return ResticContent(parts, facts: facts)
-    }
-
-    /// By default, `pg_dump` converts text to the `client_encoding` of the database or role, which may lose characters.
-    private func formats() async throws(PortError) -> (encoding: String, monetaryLocale: String) {
-        let query: Command = try await client(
-            "psql",
-            [
-                "-XqAt", "-F", "\t", "-c",
-                "SELECT '=', pg_catalog.getdatabaseencoding(), pg_catalog.current_setting('lc_monetary')",
-            ]
-        )
-        let rows: [[String]] = try await BackupTool(query, named: "psql", within: .seconds(60)).rows()
-        guard let row = rows.first, row.count == 2 else {
-            throw PortError(.unavailable, "psql did not print the encoding of \(origin)")
+        let hasRoles: Bool = try backups.production() != nil
+        return ResticContent { [facts] (writer, _) async throws(PortError) in
+            let fingerprints: Fingerprints? = try await PostgresEngine(at: login.place).archive(login.connection) {
+                program async throws(PortError) in
+                try await writer.save(.output(of: program, named: TakenDumps.dumpFile))
+            }
+            if hasRoles {
+                try await writer.save(.output(of: roles(login, in: formats[0]), named: TakenDumps.rolesFile))
+            }
+            guard let text = fingerprints?.text else { return facts }
+            let save: DumpSaver = { program async throws(PortError) in
+                try await writer.save(.output(of: program, named: TakenDumps.fingerprintFile), isData: false)
+            }
+            try await DumpOutput.save(by: save) { output async throws(PortError) in try await output.print(text) }
+            return facts
         }
-        return (row[0], row[1])
     }
 
-    /// Logs in as the superuser if the server is on this host, and otherwise with the connection string.
-    private func client(_ program: String, _ arguments: [String]) async throws(PortError) -> Command {
+    /// Where the programs run, and how they reach the database.
+    private typealias Login = (place: Place, connection: String)
+
+    private func roles(_ login: Login, in encoding: String) -> Command {
+        let script: String =
+            "SELECT \(RoleScript.beginning(overPlaceholders: true).sqlLiteral); \(RoleScript.rolesAndLogins)"
+        var roles: Command = login.place.command([
+            "psql", "-XqAtw", "-v", "ON_ERROR_STOP=1", "--dbname=\(login.connection)",
+        ])
+        roles.environment["PGCLIENTENCODING"] = encoding
+        roles.arguments =
+            ["bash", "-c", #""$@" <<<"$0""#, "SET search_path = pg_catalog, pg_temp; \(script)"] + roles.arguments
+        return roles
+    }
+
+    private func ask(_ values: String, of login: Login) async throws(PortError) -> [String] {
+        let words: [String] = [
+            "psql", "-XqAtw", "-F", "\t", "-c", "SELECT '=', \(values)", "--dbname=\(login.connection)",
+        ]
+        return try await BackupTool(login.place.command(words), named: "psql", within: .seconds(60)).rows().first ?? []
+    }
+
+    /// As the superuser if the server is on this host, and otherwise with the connection string.
+    private func login() async throws(PortError) -> Login {
         let definition: RestoreDefinition = try backups.requireDefinition()
         guard let replaced = backups.replaced, let database = definition.database else {
             throw PortError(
@@ -136,36 +166,62 @@ struct DumpSource: ResticSource {
                 "backups.\(backups.name).restore: set replaces and database to the source of the dumps"
             )
         }
-        let words: [String] = ["\(definition.programsPath)/\(program)", "--no-password"] + arguments
+        let key: String = "databases.\(replaced.name)"
         if let session = try await backups.production()?.session() {
             // This proves that the socket leads to the configured server.
             try await session.run("")
-            return session.owner.command(words + ["--dbname=\(session.connection(to: database))"])
+            return (try session.owner.place(named: key).using(definition), session.connection(to: database))
         }
         let text: String = try replaced.place()
         do throws(PostgresFailure) {
-            return try ConnectionString(text).using(database: database).clientCommand(words)
+            let (place, connection): Login = try ConnectionString(text).using(database: database).client(named: key)
+            return (place.using(definition), connection)
         } catch {
-            throw PortError(.rejected, "databases.\(replaced.name): \(error.message)")
+            throw PortError(.rejected, "\(key): \(error.message)")
         }
     }
 }
 
 extension ConnectionString {
-    /// Runs a client that connects once, without a secret among its arguments.
-    func clientCommand(_ words: [String]) throws(PostgresFailure) -> Command {
-        var place: ConnectionString = asAgent
-        let passphrase: String? = place.remove("sslpassword")
-        var command = Command(words + ["--dbname=\(place.withoutPassword)"])
-        command.environment["PGPASSWORD"] = password
-        guard let passphrase else { return command }
-        guard place.remove("service") == nil, getenv("PGSERVICE") == nil else {
-            throw PostgresFailure(.unusable, "the connection uses a service: move sslpassword into its service file")
+    /// A place that has the secrets in its environment, and the rest of the connection string.
+    func client(named name: String) throws(PostgresFailure) -> (place: Place, connection: String) {
+        var login: ConnectionString = asAgent
+        var (launcher, environment): ([String], [String: String]) = (Command.withoutSecrets, [:])
+        environment["PGPASSWORD"] = password
+        if let passphrase = login.remove("sslpassword") {
+            guard login.remove("service") == nil, getenv("PGSERVICE") == nil else {
+                throw PostgresFailure(
+                    .unusable,
+                    "the connection uses a service: move sslpassword into its service file"
+                )
+            }
+            // libpq has no variable for it, but reads it from a service file.
+            environment["HOLDFAST_PG_SERVICE"] = "[holdfast]\nsslpassword=\(passphrase)"
+            let script: String = #"PGSERVICE=holdfast PGSERVICEFILE=/dev/fd/3 exec "$@" 3<<<"$HOLDFAST_PG_SERVICE""#
+            launcher += ["bash", "-c", script, "bash"]
         }
-        // libpq has no variable for it, but reads it from a service file.
-        command.environment["HOLDFAST_PG_SERVICE"] = "[holdfast]\nsslpassword=\(passphrase)"
-        let script: String = #"PGSERVICE=holdfast PGSERVICEFILE=/dev/fd/3 exec "$@" 3<<<"$HOLDFAST_PG_SERVICE""#
-        command.arguments = ["bash", "-c", script, "bash"] + command.arguments
-        return command
+        var place = Place(named: name, launcher: launcher + ["env", "--chdir=/"])
+        place.environment = environment
+        return (place, login.withoutPassword)
+    }
+}
+
+extension OwnerPrograms {
+    /// Where programs run as the owner.
+    func place(named name: String) throws(PortError) -> Place {
+        guard let account = Account(name: user) else { throw PortError(.rejected, "there is no user \(user)") }
+        var place = Place(
+            named: name,
+            launcher: Command.withoutSecrets + ["--chdir=/"] + account.launcher + Command.endingWithThis
+        )
+        place.environment = variables.merging(Command.plainLocale) { own, _ in own }
+        return place
+    }
+}
+
+extension Place {
+    /// The same place, in which the configured programs of PostgreSQL come first.
+    func using(_ definition: RestoreDefinition) -> Place {
+        preparing("PATH=\(ShellText.word(definition.programsPath)):$PATH")
     }
 }

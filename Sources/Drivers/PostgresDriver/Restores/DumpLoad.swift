@@ -1,8 +1,9 @@
 import AgentFile
-import CDriverScripts
 import Domain
+import DumpDriver
 import Host
 import Ports
+import PostgresEngine
 
 /// Loads a dump into a new cluster. Any error fails the restore.
 struct DumpLoad: Sendable {
@@ -16,6 +17,10 @@ struct DumpLoad: Sendable {
     let monetaryLocale: MonetaryLocale?
     /// A ``RoleScript`` that was taken with the dump.
     var roles: String?
+    /// What the dump should contain, if Holdfast has taken it.
+    var fingerprints: Fingerprints?
+    /// Whether `ignore` matches a name.
+    var isIgnored: @Sendable (String) -> Bool = { _ in false }
 
     func run(then verify: CopyDirectory.Verification) async throws(PortError) -> CopyDirectory.Content {
         // The authentication applies once an empty host has this cluster in production.
@@ -41,9 +46,25 @@ struct DumpLoad: Sendable {
                 )
             }
             if installed == nil { try await reviewMoney() }
+            try await compareContent()
             let database = copy.definition.database ?? (databases.count == 1 ? first : copy.definition.queried)
             try await verify(database)
             return CopyDirectory.Content(database: database)
+        }
+    }
+
+    /// Before anything changes the copy.
+    private func compareContent() async throws(PortError) {
+        guard let fingerprints, let database = dump.database else { return }
+        copy.print("comparing the copy with the fingerprints of the backup")
+        let engine = PostgresEngine(at: try copy.owner.place(named: backup.name).using(copy.definition))
+        let connection: String = copy.session.connection(to: database)
+        do throws(PortError) {
+            try await engine.compare(connection, named: database, with: fingerprints, ignoring: isIgnored).bounded
+                .forEach(copy.report)
+        } catch {
+            let evidence: String = "the copy cannot be compared with its fingerprints: \(error.message)"
+            copy.report(RecoveryFinding(.notChecked, database, evidence, remedy: "correct that"))
         }
     }
 
@@ -65,26 +86,35 @@ struct DumpLoad: Sendable {
     }
 
     private func load() async throws(PortError) {
-        let reader: String = dump.layers.pipeline()
-        // An SQL file without CREATE DATABASE does not say which database a switch is to replace.
-        let isNameNeeded: Bool = copy.definition.replaces != nil
         // A dump applies the settings of its database before it creates the tables.
         let writable: String = " -c default_transaction_read_only=off"
-        let variables: [String] = [
-            "bin=\(copy.definition.programsPath)", "file=\(file)", "reader=\(reader)", "survey=\(Self.survey)",
-            "filter=\(Self.filter)", "trailer=\(dump.trailer)", "superuser=\(copy.definition.superuser)",
-            "database=\(copy.definition.database ?? (isNameNeeded ? "" : copy.definition.queried))",
-            "key=backups.\(copy.backups).restore.database", "jobs=\(dump.format == .tar ? 1 : CopyDirectory.jobs)",
-            "replaces=\(copy.definition.replaces?.rawValue ?? "")",
-            "lenient=\(skipsBrokenViews ? "yes" : "")",
-            "admin=\(copy.session.connection(to: "template1", adding: writable))",
-            "target=\(copy.session.connection(to: copy.definition.queried, adding: writable))",
-        ]
-        let shell: [String] =
-            ["env"] + variables + ["bash", "-euo", "pipefail", "-c", String(cString: script_load_dump), "bash"]
+        let enclosed: Command = try copy.enclosed.command([])
+        var place: Place = Place(named: backup.name, launcher: enclosed.arguments).using(copy.definition)
+        place.environment = enclosed.environment
+        var loader = DumpLoader(
+            file: file,
+            form: dump.isSQL
+                ? .script(reader: dump.layers.pipeline(), trailer: dump.trailer)
+                : .archive(jobs: dump.format == .tar ? 1 : CopyDirectory.jobs),
+            superuser: copy.definition.superuser,
+            admin: copy.session.connection(to: "template1", adding: writable),
+            target: copy.session.connection(to: copy.definition.queried, adding: writable),
+            at: place
+        ) { await ScratchPrograms.end(of: $0) }
+        (loader.needsLocale, loader.skipsBrokenViews) = (copy.definition.replaces != nil, skipsBrokenViews)
         do throws(PortError) {
-            try await copy.enclosed.run(shell + [dump.isSQL ? "prepare_sql" : "prepare_archive"])
-            if FileTree(at: "\(copy.path)/foreign") != nil {
+            let survey: DumpLoader.Survey = try await loader.survey()
+            if survey.needsDatabase {
+                // An SQL file without CREATE DATABASE does not say which database a switch is to replace.
+                guard copy.definition.database != nil || copy.definition.replaces == nil else {
+                    throw PortError(
+                        .rejected,
+                        "it does not name its database: set backups.\(copy.backups).restore.database"
+                    )
+                }
+                try await loader.createDatabase(copy.definition.queried)
+            }
+            if survey.lacksLocale {
                 copy.print("the locale of the dump is not installed: text in the copy sorts as in the C locale")
             }
             // Some of them exist, or are reserved. A cluster's dump creates its own.
@@ -95,21 +125,20 @@ struct DumpLoad: Sendable {
             }
             let total = FileTree(at: file)?.bytes ?? backup.bytes
             async let _ = copy.reportProgress("loading the dump", of: UInt64(clamping: total)) { bytesRead }
-            try await copy.enclosed.run(shell + [dump.isSQL ? "load_sql" : "load_archive"])
+            try await loader.load(after: survey)
             if dump.format != .cluster { try await copy.session.run(Self.unusedRoles) }
         } catch {
             if error.message.contains("for type money") {
                 throw PortError(error.code, "\(backup.name): \(moneyRemedy): \(error.message)")
             }
-            let isTruncated: Bool = FileTree(at: "\(copy.path)/truncated") != nil
-            let isDamaged: Bool = isTruncated || Self.blamesDump(error.message)
+            let isDamaged: Bool = error.code == .damaged || Self.blamesDump(error.message)
             let isView: Bool = isDamaged && error.message.contains("Command was: REFRESH MATERIALIZED VIEW")
             let remedy: String = isView ? " (a restore that chooses it by name skips the view that fails)" : ""
             throw PortError(isDamaged ? .damaged : error.code, "\(backup.name)\(remedy): \(error.message)")
         }
     }
 
-    /// A check constraint that calls a user-defined function may read another table, which parallel jobs load too late.
+    /// Whether the survey of the dump has found something that parallel jobs would load too late.
     static func needsTableOrder(_ copy: CopyDirectory) -> Bool { FileTree(at: "\(copy.path)/serial") != nil }
 
     /// Whether the dump contradicts itself. Missing extensions, locales, roles and resources are faults of the host.
@@ -138,75 +167,6 @@ struct DumpLoad: Sendable {
             .compactMap { TextFile.read("\($0)/io")?.firstMatch(of: /rchar: (\d+)/).flatMap { UInt64($0.1) } }
             .reduce(0, +)
     }
-
-    /// Keeps the lines of `COPY` and `INSERT` from all later rules, because a value may contain any statement.
-    private static func dataRules(then action: String) -> String {
-        #"""
-        rows { rows = $0 != "\\."; \#(action) }
-        quote || data && /^(INSERT INTO |\t\()/ {
-            rest = quote $0; gsub(/'[^']*'|"[^"]*"/, "", rest)
-            quote = match(rest, /['"]/) ? substr(rest, RSTART, 1) : ""; \#(action)
-        }
-        /^-- (Data for )?Name: / { data = /; Type: TABLE DATA;/ }
-        data && /^COPY .* FROM stdin;$/ { rows = 1 }
-        """#
-    }
-
-    /// Reads SQL, and prints a `CREATE ROLE` for each role that it refers to. psql itself accepts a truncated file.
-    private static let survey: String = #"""
-        function roles(list) {
-            while (match(list, /^(("[^"]*")+|[a-z_][a-z0-9_$]*)/)) {
-                name = substr(list, 1, RLENGTH); list = substr(list, RLENGTH + 1)
-                if (!seen[name]++) print "CREATE ROLE " name ";"
-                if (!sub(/^, /, "", list)) return
-            }
-        }
-        function after(word) { if (at = index($0, word)) roles(substr($0, at + length(word))) }
-        \#(dataRules(then: "next"))
-        /^\\connect / { print >"connects" }
-        /^CREATE SCHEMA "?public"?;$/ { public = 1; print "" >"public" }
-        public && /^ALTER SCHEMA "?public"? OWNER TO / { print >"public" }
-        / CHECK \(.*[a-z0-9_"]\.("[^"]*"|[a-z_][a-z0-9_$]*)\(/ { print "" >"serial" }
-        /^CREATE MATERIALIZED VIEW / { print "" >"views" }
-        /^CREATE SCHEMA "?holdfast"?;$/ { fence = 1 }
-        !fence && /^CREATE TRIGGER "?holdfast_lease"? / { print "" >"orphans" }
-        /^SET client_encoding = / && !encoded++ { split($0, part, "'"); print part[2] >"encoding" }
-        /^CREATE DATABASE / && match($0, / (LOCALE|LC_COLLATE) = '/) { split(substr($0, RSTART), part, "'"); print part[2] >"locales" }
-        /^-- Name: / { database = /; Type: DATABASE;/ }
-        database && /^CREATE DATABASE / && match($0, / TABLESPACE = (("[^"]*")+|[a-z_][a-z0-9_$]*);$/) {
-            print "ALTER TABLESPACE pg_default RENAME TO " substr($0, RSTART + 14) >"tablespace"
-        }
-        /^ALTER / { after(" OWNER TO ") }
-        /^(GRANT|REVOKE|ALTER DEFAULT PRIVILEGES|CREATE POLICY) / { after(" TO "); after(" FROM "); after(" FOR ROLE ") }
-        /^ALTER ROLE / { after("ROLE ") }
-        /^CREATE USER MAPPING / { after(" FOR ") }
-        /^SET SESSION AUTHORIZATION / { gsub(/'/, "\""); after("AUTHORIZATION ") }
-        $0 == ENVIRON["trailer"] { print "" >"complete" }
-        """#
-
-    /// Leaves out what cannot succeed in a new cluster: the statements of `--clean`, which precede the first object,
-    /// what `initdb` has created, and tablespaces, whose directories belong to production. A partial dump may also
-    /// have the triggers of a fence without their functions, and one from a terminal has warnings between databases.
-    private static let filter: String = #"""
-        \#(dataRules(then: "print; next"))
-        /^-- PostgreSQL database (cluster )?dump$/ { preamble = 1; between = 0 }
-        /^-- Database .* dump$/ { between = 1 }
-        between && /^(pg_dump|WARNING|DETAIL|HINT): / { next }
-        /^-- Name: / { schema = /; Type: SCHEMA;/; orphan = ENVIRON["orphans"] && / holdfast_(lease|new_tables|schema|drops); Type: (EVENT )?TRIGGER;/ }
-        schema && /^CREATE SCHEMA "?public"?;$/ || orphan && /^(CREATE|ALTER| )/ { next }
-        /^-- (Data for )?Name: / { preamble = 0; database = /; Type: DATABASE;/ }
-        preamble && /^(DROP |ALTER .* DROP |SELECT pg_catalog.lo_unlink|(CREATE|ALTER|.* ON) TABLESPACE )/ { next }
-        preamble && ($0 == "CREATE ROLE " ENVIRON["superuser"] ";" || $0 == "CREATE ROLE \"" ENVIRON["superuser"] "\";") { next }
-        database && /^CREATE DATABASE "?(postgres|template1)"? / || /^SET default_tablespace = .*;$/ { next }
-        database && /^CREATE DATABASE / { sub(/ TABLESPACE = .*;$/, ";") }
-        database && /^CREATE DATABASE / && ENVIRON["foreign"] { sub(/( (LOCALE|LC_COLLATE|LC_CTYPE) = '[^']*')+/, " LOCALE = 'C'") }
-        /^-- (Data for )?Name: / { view = ENVIRON["lenient"] && /; Type: MATERIALIZED VIEW DATA;/ }
-        view && /^REFRESH MATERIALIZED VIEW .*;$/ {
-            $0 = "DO $holdfast$ BEGIN " $0 " EXCEPTION WHEN syntax_error_or_access_rule_violation OR data_exception"
-            $0 = $0 " OR integrity_constraint_violation OR object_not_in_prerequisite_state OR connection_exception OR plpgsql_error THEN END $holdfast$;"
-        }
-        { print }
-        """#
 
     /// The survey also finds names in the bodies of functions.
     private static let unusedRoles: String = #"""

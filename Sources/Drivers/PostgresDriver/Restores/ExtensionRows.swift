@@ -3,7 +3,7 @@ import Domain
 import Driver
 import Ports
 
-/// Finds the rows that `pg_dump` omits because their table belongs to an extension.
+/// Finds the rows that `pg_dump` omits because their table belongs to an extension, in a dump without fingerprints.
 ///
 /// `CREATE EXTENSION` has put the extension's initial rows into the copy, so only a surplus in production is lost.
 enum ExtensionRows {

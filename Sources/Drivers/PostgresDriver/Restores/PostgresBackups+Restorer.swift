@@ -100,7 +100,9 @@ extension PostgresBackups: Restorer {
             if hosted() == nil || request.precedesSwitch, let live = await workingSession() {
                 await KeptSettings(copy: copy, production: live).compare()
             }
-            guard context.origin?.isInPlace != false else { return (details, warnings) }
+            guard context.origin?.isInPlace != false, backup.dump?.hasFingerprints != true else {
+                return (details, warnings)
+            }
             for finding in await ExtensionRows.findings(about: session, of: self, request) { context.report(finding) }
             return (details, warnings)
         }

@@ -20,9 +20,9 @@ def run(servers: Servers) -> None:
     expect(plan.attempt("run", plan.file, "backup").code, "a backup fails without the Compose file, and must not block the restore")
     blog.shell("mv /srv/compose.yaml .")
 
-    wrapper = "/usr/local/bin/pg_dumpall"
-    blog.inside("db", f"echo \"psql -qc 'VACUUM FULL' blog; exec $(command -v pg_dumpall)\" >{wrapper}; chmod +x {wrapper}")
-    plan.attempt(*plan.take).must_be(FAILED, "rewritten or truncated during the dump")
+    wrapper = "/usr/local/bin/pg_dump"
+    blog.inside("db", f"echo \"psql -qc 'VACUUM FULL' blog; exec $(command -v pg_dump) \"'\"$@\"' >{wrapper}; chmod +x {wrapper}")
+    plan.attempt(*plan.take).must_be(FAILED, "altered or truncated each time that pg_dump started")
     blog.inside("db", f"rm {wrapper}")
 
     blog.write(3)

@@ -25,6 +25,8 @@ struct Dump: Hashable, Sendable {
     var created: Timestamp?
     /// Its `lc_monetary`, if Holdfast has taken it.
     var monetaryLocale: String?
+    /// Whether Holdfast has stored the fingerprints of its content with it.
+    var hasFingerprints: Bool = false
 
     /// How much of its end is examined.
     static let tailSize: Int = 1024

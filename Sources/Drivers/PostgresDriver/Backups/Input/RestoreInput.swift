@@ -12,8 +12,10 @@ struct RestoreInput: Sendable {
     /// The least disk space that its restore needs.
     let space: Int64
     fileprivate let source: any BackupSource
-    fileprivate let isChosenByName: Bool
+    fileprivate let request: RestoreRequest
     fileprivate let monetaryLocale: MonetaryLocale?
+
+    private var isChosenByName: Bool { request.target == .backup(backup.name) }
 
     /// Restores it, verifies the running server, and leaves that stopped.
     ///
@@ -44,7 +46,7 @@ struct RestoreInput: Sendable {
             copy.isIsolated = false
         }
         if let dump = backup.dump, let taken = source as? TakenDumps {
-            let (file, roles): (String, String?) = try await taken.fetch(backup, into: copy)
+            let (file, roles, fingerprints): TakenDumps.Download = try await taken.fetch(backup, into: copy)
             return DumpLoad(
                 backup: backup,
                 dump: dump,
@@ -52,7 +54,9 @@ struct RestoreInput: Sendable {
                 copy: copy,
                 skipsBrokenViews: isChosenByName,
                 monetaryLocale: monetaryLocale,
-                roles: roles
+                roles: roles,
+                fingerprints: fingerprints,
+                isIgnored: { [request] in request.ignores($0) }
             )
         }
         guard var dump = backup.dump, let stored = source as? StoredBackups else {
@@ -102,7 +106,7 @@ extension PostgresBackups {
             replay: replay,
             space: space(for: backup),
             source: source,
-            isChosenByName: request.target == .backup(backup.name),
+            request: request,
             monetaryLocale: locale
         )
     }
