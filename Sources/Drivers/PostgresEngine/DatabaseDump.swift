@@ -12,6 +12,9 @@ import Ports
 /// A migration may queue behind that session, and `pg_dump` behind the migration. The server cannot see that the session
 /// waits for `pg_dump` in turn. So if the session alone holds anybody up, it gives way, and the dump starts again.
 /// `pg_dump` prints nothing before it has its own locks. From its first byte, the session no longer waits for it.
+///
+/// The server's lock table may have no room for every lock twice. The session then takes none beforehand, and reads the
+/// tables while `pg_dump` stands still with its own.
 struct DatabaseDump: Sendable {
     let place: Place
     let connection: String
@@ -44,7 +47,8 @@ struct DatabaseDump: Sendable {
     {
         let survey = try await ContentSurvey(in: session)
         let before: [Fingerprints.Entry] = try await survey?.sequencesNow() ?? []
-        guard let snapshot = try await session.rows(Self.locking).first, snapshot.count == 2 else { return nil }
+        guard let snapshot = try await session.rows(Self.locking).first, snapshot.count == 3 else { return nil }
+        let isCrowded: Bool = snapshot[2] == "t"
         // By default, it converts text to the `client_encoding` of the database or role, which may lose characters.
         let program: Command = place.command(
             ["pg_dump", "--no-password", "--lock-wait-timeout=\(Self.lockWait)", "--snapshot=\(snapshot[0])"]
@@ -56,21 +60,27 @@ struct DatabaseDump: Sendable {
             return false
         }
         guard hasBegun else { return nil }
-        var found = Fingerprints()
+        var (found, isUnchanged): (Fingerprints, Bool) = (Fingerprints(), false)
         do throws(PortError) {
             // `pg_dump` has read the schema and the sequences by now. It stands still, so nothing may wait for it.
             try await session.rows("SET LOCAL lock_timeout = '1s';")
             found.entries = try await survey?.schema() ?? []
             found.entries += ContentSurvey.sequences(between: before, and: try await survey?.sequences() ?? [])
+            if isCrowded { found.entries += try await survey?.rows() ?? [] }
+            isUnchanged = try await session.rows(Self.changes).isEmpty
         } catch {
             try await output.discard()
             if error.has(sqlStates: ["55P03"]) { return nil }
             throw error
         }
+        guard isUnchanged else {
+            try await output.discard()
+            return nil
+        }
         isPrinting = true
         found.entries += try await output.release { () async throws(PortError) in
             try await session.rows("SET LOCAL lock_timeout = 0;")
-            let rows: [Fingerprints.Entry] = try await survey?.rows() ?? []
+            let rows: [Fingerprints.Entry] = isCrowded ? [] : try await survey?.rows() ?? []
             try await session.rows("COMMIT;")
             return rows
         }
@@ -83,24 +93,33 @@ struct DatabaseDump: Sendable {
     /// The SQLSTATEs of a missing table or schema, an object of another kind, a deadlock, and a failed lookup in the catalog.
     private static let signsOfMigration: [String] = ["42P01", "3F000", "42809", "40P01", "XX000"]
 
-    /// Prints the snapshot and the encoding. `LOCK` takes no snapshot. A table that has been created since the list was
-    /// made is locked afterwards, and must be unchanged.
+    /// Prints the snapshot, the encoding, and whether the lock table is crowded. `LOCK` takes no snapshot. A table that has
+    /// been created since the list was made is locked afterwards.
     private static let locking: String = #"""
-        \#(ContentSurvey.begin) \#(lock(ContentSurvey.tables))
+        \#(ContentSurvey.begin)
+        SELECT count(*) > current_setting('max_locks_per_transaction')::int * current_setting('max_connections')::int AS crowded
+            FROM pg_class WHERE relkind IN ('r', 'p', 'S') \gset
+        \#(lock(where: "true"))
         COMMIT; \#(ContentSurvey.begin) SET LOCAL lock_timeout = \#(lockWait); :locking;
         SELECT pg_export_snapshot() AS snapshot \gset
         \#(ContentSurvey.newerSettings)
         SELECT ARRAY(SELECT oid FROM (\#(ContentSurvey.tables)) t
             EXCEPT SELECT relation FROM pg_locks WHERE pid = pg_backend_pid()) AS late \gset
-        \#(lock("SELECT * FROM (\(ContentSurvey.tables)) t WHERE oid = ANY (:'late'::oid[])"))
+        \#(lock(where: "oid IN (SELECT unnest(:'late'::oid[]))"))
         :locking;
-        SELECT '=', :'snapshot', getdatabaseencoding() WHERE NOT EXISTS (
-            SELECT FROM pg_class c JOIN pg_attribute a ON attrelid = c.oid
-            WHERE c.oid = ANY (:'late'::oid[]) AND (c.xmax <> '0'::xid OR a.xmax <> '0'::xid));
+        SELECT '=', :'snapshot', getdatabaseencoding(), :'crowded';
         """#
 
-    private static func lock(_ tables: String) -> String {
-        #"SELECT coalesce('LOCK ' || string_agg('ONLY ' || path, ', ' ORDER BY oid) || ' IN ACCESS SHARE MODE', '') AS locking FROM (\#(tables)) t \gset"#
+    /// A table that was not locked before the snapshot, and is no longer as that shows it. The functions see the present.
+    private static let changes: String = """
+        SELECT '=', oid FROM pg_class c WHERE oid IN (SELECT unnest(:'late'::oid[])) AND (
+            to_regclass(format('%s.%I', relnamespace::regnamespace, relname)) IS DISTINCT FROM oid OR pg_relation_filenode(oid) <> relfilenode
+            OR EXISTS (SELECT FROM pg_attribute WHERE attrelid = c.oid AND attnum > 0 AND NOT attisdropped
+                AND attname::text IS DISTINCT FROM (pg_identify_object_as_address(c.tableoid, c.oid, attnum)).object_names[3])) LIMIT 1;
+        """
+
+    private static func lock(where condition: String) -> String {
+        #"SELECT coalesce('LOCK ' || string_agg('ONLY ' || path, ', ' ORDER BY oid) || ' IN ACCESS SHARE MODE', '') AS locking FROM (\#(ContentSurvey.tables)) t WHERE NOT :'crowded'::bool AND \#(condition) \gset"#
     }
 
     private static let givingWay: String = """

@@ -33,6 +33,17 @@ import Testing
         #expect(try site.sql("TABLE z", in: "copy") == "7")
     }
 
+    @Test(arguments: [
+        "TRUNCATE z; INSERT INTO z VALUES (7)", "DELETE FROM z WHERE n > 1; ALTER TABLE z DROP n, ADD n int DEFAULT 7",
+    ])
+    func migrationIsNoticedWithoutRoomForASecondLock(migration: String) async throws {
+        let crowded = try DumpSite(settings: ["max_locks_per_transaction": "10", "max_connections": "6"])
+        try crowded.sql("CREATE TABLE z AS SELECT generate_series(1, 100) AS n")
+        try crowded.beforeDump("mkdir once 2>/dev/null && psql -qd shop -c '\(migration)'")
+        #expect(try await crowded.differences(from: crowded.dump()) == [])
+        #expect(try crowded.sql("TABLE z", in: "copy") == "7")
+    }
+
     @Test func endlessMigrationsFailTheDump() async throws {
         try site.beforeDump("psql -qd shop -c 'TRUNCATE z'")
         await site.restore.expectRefusal("take the backup after the migration") { try await site.dump() }
@@ -131,8 +142,8 @@ struct DumpSite {
     private let engine: PostgresEngine
     private let prelude: String
 
-    init() throws {
-        restore = try RestoreSite(settings: ["archive_mode": "off"])
+    init(settings: [String: String] = [:]) throws {
+        restore = try RestoreSite(settings: settings.merging(["archive_mode": "off"]) { $1 })
         try restore.server.execute("CREATE DATABASE shop")
         let directory = restore.path("backups")
         prelude =
@@ -175,7 +186,7 @@ struct DumpSite {
     }
 
     /// Takes the first backup.
-    func taken(isHosted: Bool = false) async throws -> PostgresBackups {
+    func taken(isHosted: Bool = false, programs: String? = nil) async throws -> PostgresBackups {
         let directory = restore.path("backups")
         let text = """
             restic: {repository: \(directory)/restic, password_file: password, environment: {RESTIC_CACHE_DIR: \(directory)/cache}}
@@ -184,7 +195,8 @@ struct DumpSite {
             """
         try restore.shell(#"echo secret >password; echo "$1" >main.yaml"#, text)
         let definition = try ConfigurationFile.read(ConfiguredBackup.self, from: "\(directory)/main.yaml").definition
-        let database = isHosted ? DatabaseDefinition(dsnVariable: "DSN") : try restore.database()
+        let server = try restore.host.operation(on: restore.server, programs: programs).definition
+        let database = DatabaseDefinition(dsnVariable: "DSN", server: isHosted ? nil : server)
         let backups = definition.postgres(replacing: database, at: restore.server.place())
         try await backups.taker?.createRepositories(restore.context())
         try await take(backups)
