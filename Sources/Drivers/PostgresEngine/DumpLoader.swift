@@ -36,6 +36,8 @@ package struct DumpLoader: Sendable {
     package var needsLocale: Bool = true
     /// Whether a materialized view whose query fails is left unpopulated instead.
     package var skipsBrokenViews: Bool = false
+    /// Whether only the schema of an archive is loaded. A later load replaces it.
+    package var omitsRows: Bool = false
 
     private let file: String
     private let form: Form
@@ -114,13 +116,14 @@ package struct DumpLoader: Sendable {
     }
 
     private func loadArchive(_ survey: Survey, jobs: Int) async throws(PortError) {
-        let skipsViews: Bool = skipsBrokenViews && survey.marks.contains(.views)
+        let skipsViews: Bool = skipsBrokenViews && !omitsRows && survey.marks.contains(.views)
         // A new database has the schema `public` already, so only its owner is restored.
         let omitted: [String] = [
             (survey.marks.contains(.publicSchema), "SCHEMA - public "), (skipsViews, Self.views),
             (survey.marks.contains(.orphans), "(EVENT )?TRIGGER .* holdfast_(lease|new_tables) "),
         ].filter(\.0).map { "/^[0-9; ]* \($0.1)/d" }
         var options: String = survey.lacksLocale ? target : "--create \(admin)"
+        if omitsRows { options += " --schema-only" }
         if !omitted.isEmpty {
             try await run("pg_restore --create --list \(file) | sed -E '\(omitted.joined(separator: ";"))' >list")
             options += " --use-list=list"

@@ -73,6 +73,7 @@ struct CopyDirectory: Sendable {
     /// Replaces what an interrupted run has left, and does the work. If that fails or fills the disk, nothing remains.
     func create<Value: Sendable>(
         needing bytes: Int64,
+        staging staged: StagedDatabase? = nil,
         _ work: @escaping @Sendable () async throws(PortError) -> Value
     ) async throws(PortError) -> Value {
         try await remove()
@@ -83,7 +84,11 @@ struct CopyDirectory: Sendable {
             try linkSocket()
             return try await space.bound(work)
         } catch {
-            try await StepContext.cleanUp { () async throws(PortError) in try await remove() }
+            try await StepContext.cleanUp { () async throws(PortError) in
+                // If that fails, the next attempt or a discard drops it.
+                try? await staged?.drop()
+                try await remove()
+            }
             throw error
         }
     }

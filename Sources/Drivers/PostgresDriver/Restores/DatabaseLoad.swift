@@ -37,44 +37,80 @@ struct DatabaseLoad: Sendable {
 
     func run(_ databases: [Names]) async throws(PortError) {
         let present: [String] = try await production?.databases() ?? []
-        // The roles of a hosted server are its operator's to create.
-        if let production, !target.isHosted {
-            try await warnOfNewRoles(in: production)
-            if copy.isTest { try await target.run(generatedBy: Self.roleNames, on: production) }
-        }
-        if !target.isHosted { try await target.run(generatedBy: RoleScript.missingRoles, on: copy.session) }
+        try await createRoles()
         for database in databases {
-            try await load(database, replacing: present.contains(database.live) ? production : nil)
+            let replaced: SuperuserSession? = present.contains(database.live) ? production : nil
+            try await create(database, replacing: replaced) { () async throws(PortError) in try await transfer(database)
+            }
+            try await complete(database, replacing: replaced)
         }
     }
 
-    private func load(_ database: Names, replacing production: SuperuserSession?) async throws(PortError) {
+    /// Loads a ``StagedDatabase`` from its archive. Nothing else in the server changes.
+    func stage(_ archive: String, bytes: Int64, as database: Names) async throws(PortError) {
+        try await create(database, replacing: replaced(by: database)) { () async throws(PortError) in
+            async let _ = copy.reportProgress("loading \(database.live) into the server", of: UInt64(clamping: bytes)) {
+                await Self.size(of: database.restored, in: target)
+            }
+            try await restore(archive, as: database, options: ["--no-tablespaces"])
+        }
+    }
+
+    /// Makes a ``StagedDatabase`` what ``run(_:)`` would have left. It can be repeated.
+    func adopt(_ database: Names) async throws(PortError) {
+        let change: String = "ALTER DATABASE \(database.restored.sqlIdentifier)"
+        try await target.run(
+            "\(change) ALLOW_CONNECTIONS true CONNECTION LIMIT 0; \(change) RESET default_transaction_read_only"
+        )
+        try await createRoles()
+        try await complete(database, replacing: replaced(by: database))
+    }
+
+    private func replaced(by database: Names) async throws(PortError) -> SuperuserSession? {
+        try await production?.databases().contains(database.live) == true ? production : nil
+    }
+
+    /// The roles of a hosted server are its operator's to create.
+    private func createRoles() async throws(PortError) {
+        guard !target.isHosted else { return }
+        if let production {
+            try await warnOfNewRoles(in: production)
+            if copy.isTest { try await target.run(generatedBy: Self.roleNames, on: production) }
+        }
+        try await target.run(generatedBy: RoleScript.missingRoles, on: copy.session)
+    }
+
+    private func create(
+        _ database: Names,
+        replacing production: SuperuserSession?,
+        fill: () async throws(PortError) -> Void
+    )
+        async throws(PortError)
+    {
         // Most dumps lack the owner, locale, privileges and settings of the database itself.
         let model: SuperuserSession = production ?? copy.session
         // It may be too damaged to answer.
         let live: SuperuserSession? = production?.using(database.live)
         let hasTables: Bool? = try? await live?.hasTables
         let tablespace: String? = await tablespace(of: target.isHosted ? nil : live)
-        let properties: String = Self.properties(of: database, isHosted: target.isHosted)
         try await target.run(generatedBy: creation(of: database, in: tablespace, isNew: production == nil), on: model)
         try await target.run(
             generatedBy: Self.querySettings(for: database),
             on: hasTables == false ? copy.session : model
         )
         let source: SuperuserSession = copy.session.using(database.live)
-        if try await source.hasMoneyColumns {
-            let locale: MonetaryLocale = try await MonetaryLocale(of: source)
-            try await locale.apply(to: database.restored, by: target) {
-                () async throws(PortError) in
-                try await transfer(database)
-            }
-        } else {
-            try await transfer(database)
-        }
+        guard try await source.hasMoneyColumns else { return try await fill() }
+        try await MonetaryLocale(of: source).apply(to: database.restored, by: target, during: fill)
+    }
+
+    private func complete(_ database: Names, replacing production: SuperuserSession?) async throws(PortError) {
+        let live: SuperuserSession? = production?.using(database.live)
+        let hasTables: Bool? = try? await live?.hasTables
+        let properties: String = Self.properties(of: database, isHosted: target.isHosted)
         if let live, hasTables != nil {
             try await RestoredFence.transfer(from: live, to: target.using(database.restored))
         }
-        try await target.run(generatedBy: closing(of: database) + properties, on: model)
+        try await target.run(generatedBy: closing(of: database) + properties, on: production ?? copy.session)
         if hasTables == false {
             // Provisioning has created it after the loss, so the dump knows better.
             try await target.run(generatedBy: Self.owner(of: database) + properties, on: copy.session)
@@ -99,10 +135,8 @@ struct DatabaseLoad: Sendable {
 
     /// Only the proven server has a database with the temporary name, so these programs cannot change another.
     private func transfer(_ database: Names) async throws(PortError) {
-        let count: Int = target.isHosted ? min(CopyDirectory.jobs, Self.maxHostedJobs) : CopyDirectory.jobs
-        let (directory, jobs): (String, String) = ("\(copy.path)/transfer", "--jobs=\(count)")
+        let directory: String = "\(copy.path)/transfer"
         let source: String = "--dbname=\(copy.session.connection(to: database.live))"
-        let destination: String = "--dbname=\(target.connection(to: database.restored))"
         let total: UInt64 = await Self.size(of: database.live, in: copy.session)
         let action: String =
             copy.isTest ? "rehearsing the switch of \(database.live)" : "loading \(database.live) into the server"
@@ -116,13 +150,21 @@ struct DatabaseLoad: Sendable {
             "SELECT '--encoding=' || current_setting('server_encoding')"
         )
         try await call("pg_dump", omitted + encoding + dump)
-        let restore: [String] = [
-            "-w", "--exit-on-error", DumpLoad.needsTableOrder(copy) ? "--jobs=1" : jobs, destination, directory,
-        ]
+        try await restore(directory, as: database)
+        try await copy.owner.run(["rm", "-rf", directory])
+    }
+
+    /// For a hosted server, the archive must be a directory.
+    private func restore(_ archive: String, as database: Names, options: [String] = []) async throws(PortError) {
+        let destination: String = "--dbname=\(target.connection(to: database.restored))"
+        let restore: [String] =
+            options + [
+                "-w", "--exit-on-error", DumpLoad.needsTableOrder(copy) ? "--jobs=1" : jobs, destination, archive,
+            ]
         if target.isHosted {
-            try await copy.owner.shell(Self.listing, copy.program("pg_restore"), directory)
+            try await copy.owner.shell(Self.listing, copy.program("pg_restore"), archive)
             for list in ["first", "rest"] {
-                try await call("pg_restore", ["--use-list=\(directory)/\(list)"] + restore)
+                try await call("pg_restore", ["--use-list=\(archive)/\(list)"] + restore)
             }
         } else {
             try await call("pg_restore", restore)
@@ -134,7 +176,10 @@ struct DatabaseLoad: Sendable {
             // The role's statement_timeout could apply to vacuumdb.
             try await target.using(database.restored).run("ANALYZE")
         }
-        try await copy.owner.run(["rm", "-rf", directory])
+    }
+
+    private var jobs: String {
+        "--jobs=\(target.isHosted ? min(CopyDirectory.jobs, Self.maxHostedJobs) : CopyDirectory.jobs)"
     }
 
     /// Small plans allow few connections.

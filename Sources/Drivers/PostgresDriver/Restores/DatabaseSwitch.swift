@@ -25,6 +25,8 @@ struct DatabaseSwitch {
     /// Distinguishes the temporary names of this copy from all others.
     let token: String
     let context: StepContext
+    /// Set if the restore has loaded the database already, and its name in production.
+    var staged: (database: StagedDatabase, live: String)?
 
     /// It lists the databases, from before the first is loaded. The copy's `switchMark` says that all are,
     /// and lists the originals.
@@ -127,6 +129,7 @@ struct DatabaseSwitch {
 
     private func load(into production: SuperuserSession) async throws(PortError) {
         try await copy.start()
+        if let staged { return try await adopt(staged.database, as: staged.live, in: production) }
         let restored = try await copy.session.restoredDatabases()
         let present = try await production.databases()
         try await write(restored, to: listFile)
@@ -134,6 +137,19 @@ struct DatabaseSwitch {
         try await server.requireCapacity(for: copy)
         try await DatabaseLoad(copy: copy, production: production, target: production).run(try databases())
         try await write(try databases().filter { present.contains($0.live) }.map(\.original), to: copy.switchMark)
+    }
+
+    private func adopt(_ staged: StagedDatabase, as live: String, in production: SuperuserSession)
+        async throws(PortError)
+    {
+        let present: [String] = try await production.databases()
+        guard let database = Names.all(of: [live], token: token).first, present.contains(database.restored) else {
+            throw StagedDatabase.loss(of: copy)
+        }
+        try await write([live], to: listFile)
+        try await staged.forget()
+        try await DatabaseLoad(copy: copy, production: production, target: production).adopt(database)
+        try await write(present.contains(live) ? [database.original] : [], to: copy.switchMark)
     }
 
     // MARK: Renaming

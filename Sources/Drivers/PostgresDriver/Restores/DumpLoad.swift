@@ -21,6 +21,10 @@ struct DumpLoad: Sendable {
     var fingerprints: Fingerprints?
     /// Whether `ignore` matches a name.
     var isIgnored: @Sendable (String) -> Bool = { _ in false }
+    /// Loads the rows into a ``StagedDatabase`` instead, once the copy has the schema. It returns `false` if it has not.
+    var stage: Staging?
+
+    typealias Staging = @Sendable (DumpLoad) async throws(PortError) -> Bool
 
     func run(then verify: CopyDirectory.Verification) async throws(PortError) -> CopyDirectory.Content {
         // The authentication applies once an empty host has this cluster in production.
@@ -36,7 +40,12 @@ struct DumpLoad: Sendable {
         ])
         let settings = ["full_page_writes": "off", "synchronous_commit": "off", "maintenance_work_mem": "256MB"]
         return try await copy.temporaryServer(settings).run { () async throws(PortError) in
-            try await load()
+            var isStaged: Bool = false
+            if let stage {
+                try await load(omittingRows: true)
+                isStaged = try await stage(self)
+            }
+            if !isStaged { try await load(omittingRows: false) }
             if let roles { try await copy.session.run(outputOf: ["cat", roles]) }
             let databases = try await copy.session.restoredDatabases()
             guard let first = databases.first else {
@@ -46,23 +55,26 @@ struct DumpLoad: Sendable {
                 )
             }
             if installed == nil { try await reviewMoney() }
-            try await compareContent()
+            if !isStaged { await compareContent() }
             let database = copy.definition.database ?? (databases.count == 1 ? first : copy.definition.queried)
             try await verify(database)
             return CopyDirectory.Content(database: database)
         }
     }
 
-    /// Before anything changes the copy.
-    private func compareContent() async throws(PortError) {
-        guard let fingerprints, let database = dump.database else { return }
+    /// How a database that has just been loaded differs from the fingerprints.
+    func differences(in session: SuperuserSession) async throws(PortError) -> [RecoveryFinding] {
+        guard let fingerprints, let database = dump.database else { return [] }
         copy.print("comparing the copy with the fingerprints of the backup")
         let engine = PostgresEngine(at: try copy.owner.place(named: backup.name).using(copy.definition))
-        let connection: String = copy.session.connection(to: database)
-        do throws(PortError) {
-            try await engine.compare(connection, named: database, with: fingerprints, ignoring: isIgnored).bounded
-                .forEach(copy.report)
-        } catch {
+        let connection: String = session.connection(to: session.database)
+        return try await engine.compare(connection, named: database, with: fingerprints, ignoring: isIgnored).bounded
+    }
+
+    /// Before anything changes the copy.
+    private func compareContent() async {
+        guard let database = dump.database else { return }
+        do throws(PortError) { try await differences(in: copy.session.using(database)).forEach(copy.report) } catch {
             let evidence: String = "the copy cannot be compared with its fingerprints: \(error.message)"
             copy.report(RecoveryFinding(.notChecked, database, evidence, remedy: "correct that"))
         }
@@ -85,7 +97,7 @@ struct DumpLoad: Sendable {
             ?? "the dump's lc_monetary is unknown; start the server that backups.\(copy.backups).restore.replaces names"
     }
 
-    private func load() async throws(PortError) {
+    private func load(omittingRows: Bool) async throws(PortError) {
         // A dump applies the settings of its database before it creates the tables.
         let writable: String = " -c default_transaction_read_only=off"
         let enclosed: Command = try copy.enclosed.command([])
@@ -102,6 +114,7 @@ struct DumpLoad: Sendable {
             at: place
         ) { await ScratchPrograms.end(of: $0) }
         (loader.needsLocale, loader.skipsBrokenViews) = (copy.definition.replaces != nil, skipsBrokenViews)
+        loader.omitsRows = omittingRows
         do throws(PortError) {
             let survey: DumpLoader.Survey = try await loader.survey()
             if survey.needsDatabase {
@@ -124,7 +137,8 @@ struct DumpLoad: Sendable {
                 )
             }
             let total = FileTree(at: file)?.bytes ?? backup.bytes
-            async let _ = copy.reportProgress("loading the dump", of: UInt64(clamping: total)) { bytesRead }
+            let phase: String = omittingRows ? "loading the schema of the dump" : "loading the dump"
+            async let _ = copy.reportProgress(phase, of: UInt64(clamping: total)) { bytesRead }
             try await loader.load(after: survey)
             if dump.format != .cluster { try await copy.session.run(Self.unusedRoles) }
         } catch {

@@ -22,12 +22,11 @@ enum MissingData {
         var empty: [String] = []
         for database in try await session.openDatabases() {
             do throws(PortError) {
-                empty += try await session.using(database).texts(isDump ? unpopulatedViews : unloggedTables)
-                guard isDump else { continue }
-                let advanced: [String] = try await session.using(database).run(sequenceRepair(where: "true"))
-                guard !advanced.isEmpty else { continue }
-                let names: String = advanced.prefix(maxNames).joined(separator: ", ")
-                warnings.append("the dump of \(database) has no value for \(names): advanced past the restored rows")
+                if isDump {
+                    warnings += try await review(dump: session.using(database), of: database)
+                } else {
+                    empty += try await session.using(database).texts(unloggedTables)
+                }
             } catch {
                 guard !request.ignores("\(database).*") else { continue }
                 let evidence: String = "the database \(database) cannot be checked: \(error.message)"
@@ -35,11 +34,22 @@ enum MissingData {
             }
         }
         guard !empty.isEmpty else { return warnings }
-        let problem: String =
-            isDump
-            ? "these views need REFRESH MATERIALIZED VIEW before they can be read"
-            : "unlogged tables are empty, because a base backup lacks their rows"
-        return warnings + ["\(problem): \(list(empty))"]
+        return warnings + ["unlogged tables are empty, because a base backup lacks their rows: \(list(empty))"]
+    }
+
+    /// The same for one loaded database, which may have a temporary name.
+    static func review(dump loaded: SuperuserSession, of database: String) async throws(PortError) -> [String] {
+        var warnings: [String] = []
+        let advanced: [String] = try await loaded.run(sequenceRepair(where: "true"))
+        if !advanced.isEmpty {
+            let names: String = advanced.prefix(maxNames).joined(separator: ", ")
+            warnings.append("the dump of \(database) has no value for \(names): advanced past the restored rows")
+        }
+        let views: [String] = try await loaded.texts(unpopulatedViews).map {
+            database + $0.dropFirst(loaded.database.count)
+        }
+        guard !views.isEmpty else { return warnings }
+        return warnings + ["these views need REFRESH MATERIALIZED VIEW before they can be read: \(list(views))"]
     }
 
     /// The unlogged tables of a restored base backup that have rows in production, and that `ignore` does not match.

@@ -14,6 +14,8 @@ extension PostgresBackups: Restorer {
         static let identity: String = "inode"
         /// Only the copy of a dump has one.
         static let token: String = "dump_token"
+        /// Only a copy with a ``StagedDatabase`` has it: the name of that database in production.
+        static let staged: String = "staged"
         /// A ``RestoredAccess/State``.
         static let access: String = "access"
         /// The doubt about a base backup from another operating system.
@@ -40,20 +42,42 @@ extension PostgresBackups: Restorer {
         let found: Mutex<Findings> = Mutex(([:], []))
         // Also after an error: they may explain a failed query.
         defer { for warning in found.withLock({ $0.warnings }) { context.print("warning: \(warning)") } }
-        let content: CopyDirectory.Content = try await copy.create(needing: input.space) {
+        let token = String(UInt32.random(in: 1 << 28 ... .max), radix: 16)
+        let staged: StagedDatabase? = server.map { StagedDatabase(copy: copy, server: $0) }
+        let isStaged: Mutex<Bool> = Mutex(false)
+        // If the server is down, a discard drops what an interrupted attempt has left in it.
+        try? await staged?.drop()
+        if let staged, staged.name == nil, request.precedesSwitch, context.origin?.isInPlace != false,
+            staged.server.mayStage,
+            input.backup.dump?.database == copy.definition.database
+        {
+            input.stage = { dump async throws(PortError) in
+                let warnings: [String]? = try await stage(dump, as: staged, token: token, request, context)
+                found.withLock { $0.warnings = warnings ?? [] }
+                isStaged.withLock { $0 = warnings != nil }
+                return warnings != nil
+            }
+        }
+        let content: CopyDirectory.Content = try await copy.create(needing: input.space, staging: staged) {
             [input] () async throws(PortError) in
             let content: CopyDirectory.Content = try await input.load(into: copy) { database async throws(PortError) in
                 let (session, isDump): (SuperuserSession, Bool) = (
                     copy.session.using(database), input.backup.dump != nil
                 )
-                let missing: [String] = try await MissingData.review(in: session, isDump: isDump, request, context)
-                found.withLock { $0.warnings = missing }
-                try await RestoredFence.adapt(in: session, to: self, context)
-                try await copy.verify(database, by: request.queries)
-                if let dump = input.backup.dump { await storeProfile(of: copy, isCluster: dump.format == .cluster) }
+                if !isStaged.withLock({ $0 }) {
+                    let missing: [String] = try await MissingData.review(in: session, isDump: isDump, request, context)
+                    found.withLock { $0.warnings = missing }
+                    try await RestoredFence.adapt(in: session, to: self, context)
+                    try await copy.verify(database, by: request.queries)
+                    if let dump = input.backup.dump { await storeProfile(of: copy, isCluster: dump.format == .cluster) }
+                }
                 let findings: Findings = await examine(copy, of: input.backup, in: session, request, context)
-                found.withLock { $0 = (findings.details, missing + findings.warnings) }
+                found.withLock { $0 = (findings.details, $0.warnings + findings.warnings) }
                 try await requireSwitchable(copy, session: session, isDump: isDump, request, context)
+                // Nobody must take the schema for the restored data, least of all an earlier release.
+                if isStaged.withLock({ $0 }) {
+                    try await copy.session.run("ALTER DATABASE \(database.sqlIdentifier) ALLOW_CONNECTIONS false")
+                }
             }
             if case .time(let time) = request.target, let end = content.exhaustedAt, let control {
                 try await server?.requireNoCommit(after: end, upTo: time, control)
@@ -67,8 +91,10 @@ extension PostgresBackups: Restorer {
         let findings: Findings = found.withLock { $0 }
         (restored.details, restored.warnings) = (findings.details, findings.warnings)
         restored.details[Detail.identity] = DirectorySwitch.identity(of: copy.data)
-        if input.backup.dump != nil {
-            restored.details[Detail.token] = String(UInt32.random(in: 1 << 28 ... .max), radix: 16)
+        if input.backup.dump != nil { restored.details[Detail.token] = token }
+        if isStaged.withLock({ $0 }), let staged, let name = staged.name {
+            restored.connection = try await staged.server.production.session().using(name).plainConnection
+            restored.details[Detail.staged] = content.database
         }
         restored.reaches = max(request.selection.point.time, content.lastCommit ?? request.selection.point.time)
         if context.isTest, await wasIdle(after: content, until: request.selection.reaches, control, context) {
@@ -255,6 +281,7 @@ extension PostgresBackups: Restorer {
             if let databases, try directory.server.production.hasData, try !directory.hasBegun {
                 return try await databases.run()
             }
+            if databases?.staged != nil { throw StagedDatabase.loss(of: directory.copy) }
             if databases != nil, try !directory.server.files.exists(directory.copy.switchMark) {
                 try await prepareAsServer(copy, in: directory.copy, context)
             }
@@ -308,7 +335,10 @@ extension PostgresBackups: Restorer {
         }
         let (directory, databases) = try switches(to: copy, context)
         var outputs: [String: String] = try await directory.server.locked { () async throws(PortError) in
+            // Such a switch has changed nothing that is still there.
+            if databases?.staged != nil, try !directory.server.production.hasData { return [:] }
             if let databases, try databases.hasBegun, try !directory.hasBegun { return try await databases.undo() }
+            if let name = databases?.staged?.database.name { return ["kept": name] }
             // An undo must work without the archive, whose newest timeline is normally that of the copy.
             return try await directory.undo { (try? await archivedTimeline()) ?? 0 }
         }
@@ -336,6 +366,12 @@ extension PostgresBackups: Restorer {
         }
         let (directory, databases) = try switches(to: copy, context)
         let files = directory.server.files
+        let staged = StagedDatabase(copy: directory.copy, server: directory.server)
+        if staged.name != nil {
+            if try directory.server.production.hasData { try await directory.server.production.session().run("") }
+            try context.beginDeletion()
+            try await staged.drop()
+        }
         guard try files.exists(directory.copy.path) else { return }
         // A restore that was refused for its name must not delete what an earlier one has kept.
         if copy == nil, try files.exists(directory.copy.switchMark) { return }
@@ -396,7 +432,13 @@ extension PostgresBackups: Restorer {
         return (
             DirectorySwitch(copy: copy, server: server, identity: restored?.details[Detail.identity]),
             restored?.details[Detail.token].map {
-                DatabaseSwitch(copy: copy, server: server, token: $0, context: context)
+                DatabaseSwitch(
+                    copy: copy,
+                    server: server,
+                    token: $0,
+                    context: context,
+                    staged: restored?.details[Detail.staged].map { (StagedDatabase(copy: copy, server: server), $0) }
+                )
             }
         )
     }

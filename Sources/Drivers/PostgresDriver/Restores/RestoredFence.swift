@@ -16,31 +16,43 @@ enum RestoredFence {
     static func adapt(in copy: SuperuserSession, to backups: PostgresBackups, _ context: StepContext)
         async throws(PortError)
     {
+        for database in try await copy.openDatabases() {
+            try await adapt(copy.using(database), replacing: database, to: backups, context)
+        }
+    }
+
+    /// The same for one database, which may have a temporary name.
+    static func adapt(
+        _ restored: SuperuserSession,
+        replacing database: String,
+        to backups: PostgresBackups,
+        _ context: StepContext
+    )
+        async throws(PortError)
+    {
+        // A damaged database must not prevent the recovery of the others.
+        guard (try? await restored.holds(isInstalled)) == true else { return }
         let isMove: Bool = context.origin?.isInPlace == false
         let hasAgent: Bool = isMove || access(context.directories.fencesFile(atBoot: true), F_OK) == 0
-        for database in try await copy.openDatabases() {
-            let restored: SuperuserSession = copy.using(database)
-            // A damaged database must not prevent the recovery of the others.
-            guard (try? await restored.holds(isInstalled)) == true else { continue }
-            // In the target of a move, the local data is stale.
-            let live: SuperuserSession? = isMove ? nil : await backups.workingSession()?.using(database)
-            let isFenced: Bool? = try? await live?.holds(isInstalled)
-            if isFenced == false, (try? await live?.hasTables) == true {
-                context.print("\(database) has no fence in production: removing the backup's")
-                try await restored.run(removal)
-            } else if isFenced == true || hasAgent {
-                try await restored.run(closing)
-            } else {
-                context.print("no agent runs on this host: opening the fence in \(database) until one does")
-                try await restored.run("\(writable) \(TableFenceSetup.release)")
-            }
+        // In the target of a move, the local data is stale.
+        let live: SuperuserSession? = isMove ? nil : await backups.workingSession()?.using(database)
+        let isFenced: Bool? = try? await live?.holds(isInstalled)
+        if isFenced == false, (try? await live?.hasTables) == true {
+            context.print("\(database) has no fence in production: removing the backup's")
+            try await restored.run(removal)
+        } else if isFenced == true || hasAgent {
+            try await restored.run(closing)
+        } else {
+            context.print("no agent runs on this host: opening the fence in \(database) until one does")
+            try await restored.run("\(writable) \(TableFenceSetup.release)")
         }
     }
 
     /// Replaces the fence of a loaded database with that of the database that it is to replace, if that has one.
     static func transfer(from live: SuperuserSession, to loaded: SuperuserSession) async throws(PortError) {
         guard try await live.holds(isInstalled) else { return }
-        if try await loaded.holds(isInstalled) { try await loaded.run(removal) }
+        // An interrupted transfer may have left a part of it.
+        if try await loaded.holds("to_regnamespace('holdfast') IS NOT NULL") { try await loaded.run(removal) }
         try await loaded.run(outputOf: [
             "\(live.programs)/pg_dump", "-w", "--schema=holdfast", "--no-tablespaces", "--no-publications",
             "--lock-wait-timeout=60000", "--dbname=\(live.connection(to: live.database))",

@@ -45,6 +45,11 @@ struct SuperuserSession: Sendable {
             .map { "\($0)=\(ConnectionString.quoted($1))" }.joined(separator: " ")
     }
 
+    /// For an operator, on a server of this host.
+    var plainConnection: String {
+        "host=\(ConnectionString.quoted(host)) port=\(port) dbname=\(ConnectionString.quoted(database)) user=\(ConnectionString.quoted(superuser))"
+    }
+
     var client: [String] {
         [
             "env", "--chdir=/", "PGOPTIONS=\(Self.exemption)", "\(programs)/psql", "-XqAtw", "-v", "ON_ERROR_STOP=1",

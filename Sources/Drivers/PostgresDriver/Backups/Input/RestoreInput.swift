@@ -11,6 +11,8 @@ struct RestoreInput: Sendable {
     var replay: WALReplay?
     /// The least disk space that its restore needs.
     let space: Int64
+    /// It applies only to a dump that Holdfast has taken, and that its fingerprints can prove.
+    var stage: DumpLoad.Staging?
     fileprivate let source: any BackupSource
     fileprivate let request: RestoreRequest
     fileprivate let monetaryLocale: MonetaryLocale?
@@ -56,7 +58,8 @@ struct RestoreInput: Sendable {
                 monetaryLocale: monetaryLocale,
                 roles: roles,
                 fingerprints: fingerprints,
-                isIgnored: { [request] in request.ignores($0) }
+                isIgnored: { [request] in request.ignores($0) },
+                stage: fingerprints != nil && backup.doubt == nil ? stage : nil
             )
         }
         guard var dump = backup.dump, let stored = source as? StoredBackups else {
