@@ -11,9 +11,13 @@ struct RestoreInput: Sendable {
     var replay: WALReplay?
     /// The least disk space that its restore needs.
     let space: Int64
+    /// It applies only to a dump that Holdfast has taken, and that its fingerprints can prove.
+    var stage: DumpLoad.Staging?
     fileprivate let source: any BackupSource
-    fileprivate let isChosenByName: Bool
+    fileprivate let request: RestoreRequest
     fileprivate let monetaryLocale: MonetaryLocale?
+
+    private var isChosenByName: Bool { request.target == .backup(backup.name) }
 
     /// Restores it, verifies the running server, and leaves that stopped.
     ///
@@ -44,7 +48,7 @@ struct RestoreInput: Sendable {
             copy.isIsolated = false
         }
         if let dump = backup.dump, let taken = source as? TakenDumps {
-            let (file, roles): (String, String?) = try await taken.fetch(backup, into: copy)
+            let (file, roles, fingerprints): TakenDumps.Download = try await taken.fetch(backup, into: copy)
             return DumpLoad(
                 backup: backup,
                 dump: dump,
@@ -52,7 +56,10 @@ struct RestoreInput: Sendable {
                 copy: copy,
                 skipsBrokenViews: isChosenByName,
                 monetaryLocale: monetaryLocale,
-                roles: roles
+                roles: roles,
+                fingerprints: fingerprints,
+                isIgnored: { [request] in request.ignores($0) },
+                stage: fingerprints != nil && backup.doubt == nil ? stage : nil
             )
         }
         guard var dump = backup.dump, let stored = source as? StoredBackups else {
@@ -102,7 +109,7 @@ extension PostgresBackups {
             replay: replay,
             space: space(for: backup),
             source: source,
-            isChosenByName: request.target == .backup(backup.name),
+            request: request,
             monetaryLocale: locale
         )
     }
