@@ -7,11 +7,12 @@ extension Samples {
 
     static var backups: BackupSetView {
         var set = BackupSetView(application: "printapp", region: "us-east-1", name: "main")
-        (set.agent, set.listedAt, set.omitted) = ("east-1", ago(12), 3)
-        set.points = [
+        (set.agent, set.listedAt) = ("east-1", ago(12))
+        let points: [RecoveryPoint] = [
             RecoveryPoint(backup: "monday", time: ago(90_000)),
             RecoveryPoint(backup: "<tuesday>", time: ago(7200), until: ago(40), bytes: 5_250_000_000),
         ]
+        set.show(RecoveryPointList(points, omitted: 3))
         set.tests = [.init(backup: "monday", at: ago(80_000), execution: "printapp-3")]
         return set
     }

@@ -61,9 +61,7 @@ extension Monitoring {
                     let latest = result.report.latest
                     (view.agent, view.listedAt) = (result.agent, now.wall + (result.beganAt - now.instant))
                     view.problem = latest.outcome == .passed ? nil : latest.summary
-                    (view.points, view.omitted) = (
-                        latest.recoveryPoints?.points ?? [], latest.recoveryPoints?.omitted ?? 0
-                    )
+                    view.show(latest.recoveryPoints ?? RecoveryPointList([]))
                     view.skipped = latest.recoveryPoints?.skipped
                 } else {
                     view.problem = "no agent reports on them"

@@ -15,6 +15,14 @@ package struct BackupSetView: Hashable, Codable, Sendable {
         }
     }
 
+    /// A span of time.
+    package struct Period: Hashable, Codable, Sendable {
+        /// Its start.
+        package var from: Timestamp
+        /// Its end.
+        package var until: Timestamp
+    }
+
     package var application: ApplicationID
     package var region: RegionID
     /// The name of the set in agent.yaml.
@@ -29,6 +37,12 @@ package struct BackupSetView: Hashable, Codable, Sendable {
     package var points: [RecoveryPoint] = []
     /// How many more there are between the oldest and the next.
     package var omitted: Int = 0
+    /// The periods that can be restored to any second, oldest first; `nil` without a continuous log.
+    package private(set) var ranges: [Period]?
+    /// The periods between the ranges that the log does not cover; `nil` without a continuous log.
+    package private(set) var gaps: [Period]?
+    /// The periods that only omitted recovery points may cover; `nil` without a continuous log.
+    package private(set) var unknown: [Period]?
     /// The newest backups that are no recovery points, oldest first; `nil` if there are none.
     package var skipped: [SkippedBackup]?
     /// The last test of the set, and that of each listed backup; newest first.
@@ -36,6 +50,33 @@ package struct BackupSetView: Hashable, Codable, Sendable {
 
     package init(application: ApplicationID, region: RegionID, name: BackupName) {
         (self.application, self.region, self.name) = (application, region, name)
+    }
+
+    /// Sets the recovery points, and the periods that follow from them.
+    package mutating func show(_ list: RecoveryPointList) {
+        (points, omitted) = (list.points, list.omitted)
+        let continued: [RecoveryPoint] = points.filter { $0.until != nil }
+        guard let oldest = points.first, let first = continued.first else {
+            (ranges, gaps, unknown) = (nil, nil, nil)
+            return
+        }
+        // The omitted backups are older than this, and their log ends where that of a later backup ends.
+        let horizon: Timestamp? = omitted > 0 ? points.dropFirst().first?.time ?? oldest.time : nil
+        var (covered, lost, unlisted): ([Period], [Period], [Period]) = ([], [], [])
+        if horizon != nil, oldest.time < first.time { unlisted.append(Period(from: oldest.time, until: first.time)) }
+        var (start, furthest): (Timestamp, RecoveryPoint) = (first.time, first)
+        for point in continued {
+            if point.time > furthest.latest {
+                covered.append(Period(from: start, until: furthest.latest))
+                let between = Period(from: furthest.latest, until: point.time)
+                // An omitted backup may continue on another branch of the history.
+                let isKnown: Bool = horizon.map { $0 <= between.from && furthest.lineage == point.lineage } ?? true
+                if isKnown { lost.append(between) } else { unlisted.append(between) }
+                start = point.time
+            }
+            if point.latest >= furthest.latest { furthest = point }
+        }
+        (ranges, gaps, unknown) = (covered + [Period(from: start, until: furthest.latest)], lost, unlisted)
     }
 }
 

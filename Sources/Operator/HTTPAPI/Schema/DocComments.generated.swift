@@ -91,8 +91,14 @@ extension DocComments {
         BackupSetView.problem Why their check does not pass.
         BackupSetView.points The recovery points, oldest first.
         BackupSetView.omitted How many more there are between the oldest and the next.
+        BackupSetView.ranges The periods that can be restored to any second, oldest first; absent without a continuous log.
+        BackupSetView.gaps The periods between the ranges that the log does not cover; absent without a continuous log.
+        BackupSetView.unknown The periods that only omitted recovery points may cover; absent without a continuous log.
         BackupSetView.skipped The newest backups that are no recovery points, oldest first; absent if there are none.
         BackupSetView.tests The last test of the set, and that of each listed backup; newest first.
+        BackupSetView.Period A span of time.
+        BackupSetView.Period.from Its start.
+        BackupSetView.Period.until Its end.
         BackupSetView.Test A successful restore.
         BackupSetView.Test.backup The backup that was restored; absent if the step did not record it.
         BackupSetView.Test.at When it was restored.

@@ -21,6 +21,20 @@ package enum RecoveryPointText {
         return lines + [StyledText("to restore a suspect backup, name it and add --override suspect-backup", .faint)]
     }
 
+    private static func periods(of set: BackupSetView) -> [StyledText] {
+        guard !set.timeline.isEmpty else { return [] }
+        var table = Table("RESTORABLE", "FROM", "UNTIL")
+        for (coverage, period) in set.timeline {
+            let text: String = coverage.rawValue
+            table.add(
+                coverage == .range ? StyledText(text) : StyledText(text, coverage == .gap ? .warning : .faint),
+                StyledText(period.from.description),
+                StyledText(period.until.description)
+            )
+        }
+        return table.lines() + [StyledText()]
+    }
+
     private static func lines(of set: BackupSetView, _ times: TimeText) -> [StyledText] {
         var facts: String = " · " + (set.tests.first.map { "last tested \(times.relative($0.at))" } ?? "no passed test")
         if let agent = set.agent, let time = set.listedAt { facts += " · listed by \(agent) \(times.relative(time))" }
@@ -29,6 +43,7 @@ package enum RecoveryPointText {
         ]
         if let problem = set.problem { lines.append(StyledText("✗ ", .bad) + StyledText(problem)) }
         guard !set.points.isEmpty else { return lines + [StyledText("no recovery points are reported", .faint)] }
+        lines += periods(of: set)
         var table = Table("BACKUP", "TIME", "ANY TIME UNTIL", "SIZE", "TESTED")
         for point in set.points.reversed() {
             let test = set.tests.first { $0.backup == point.backup }
@@ -46,6 +61,24 @@ package enum RecoveryPointText {
         return lines + [
             StyledText("\(set.omitted) more; on the agent's host: holdfast-agent backup list \(set.name)", .faint)
         ]
+    }
+}
+
+extension BackupSetView {
+    /// What can be restored within a period, in words.
+    package enum Coverage: String {
+        case range = "any second"
+        case gap = "gap in the log"
+        case unknown = "not known"
+    }
+
+    /// Its ranges and what lies between them, the newest first; empty without a continuous log.
+    package var timeline: [(coverage: Coverage, period: Period)] {
+        let kinds: [(Coverage, [Period]?)] = [(.range, ranges), (.gap, gaps), (.unknown, unknown)]
+        let all: [(coverage: Coverage, period: Period)] = kinds.flatMap { kind, periods in
+            (periods ?? []).map { (kind, $0) }
+        }
+        return all.sorted { ($0.period.from, $0.period.until) > ($1.period.from, $1.period.until) }
     }
 }
 

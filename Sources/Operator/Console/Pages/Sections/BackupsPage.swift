@@ -87,6 +87,9 @@ struct BackupsPage {
                 "\(text: point.bytes.map(ByteText.size) ?? "–")", test(set.tests.first { $0.backup == point.backup }),
             ]
         }
+        let periods: [[HTML]] = set.timeline.map {
+            ["\(text: $0.coverage.rawValue)", view.clock($0.period.from), view.clock($0.period.until)]
+        }
         let hasRange: Bool = set.points.contains { $0.notableEnd != nil }
         let list: HTML = .command("holdfast-agent backup list \(ShellText.word(set.name.rawValue))")
         let rest: HTML = "\("; on the agent's host: \(list)", if: view.plan == nil)"
@@ -96,6 +99,7 @@ struct BackupsPage {
         )
         return """
             <section><h2>Recovery points of \(text: set.name) in \(text: set.region)</h2>\
+            \(HTML.table(["Restorable", "From", "Until"], periods), if: !periods.isEmpty)\
             \(HTML.table(["Backup", "Time", "Any time until", "Size", "Tested"], rows))\
             \("<p>\(text: RecoveryPointText.rangeNote.asSentence).</p>", if: hasRange)\
             \("<p>\(text: set.omitted) more\(rest)</p>", if: set.omitted > 0)\
