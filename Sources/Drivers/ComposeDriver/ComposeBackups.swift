@@ -44,6 +44,7 @@ package struct ComposeBackups: BackupDriver {
                 guard var facts = backup.facts(for: ComposeSource(site: site, restic: restic), condition: .intact)
                 else { return nil }
                 ExpectedMounts.review(&facts, of: backup)
+                SQLiteCopies.review(&facts, of: backup)
                 facts.findings += CoverageGap.all(in: backup[CoverageGap.key]).map { $0.finding(in: name.rawValue) }
                 return facts
             }

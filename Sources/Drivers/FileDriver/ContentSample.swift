@@ -30,6 +30,8 @@ struct ContentSample {
             Int64(live.st_ctim.tv_sec) < time.milliseconds / 1000,
             let restored = head(of: "\(copy)/\(name)"), let current = head(of: "\(production)/\(name)")
         else { return false }
+        // A consistent copy of a database has the commits of its WAL too.
+        guard !current.starts(with: SQLiteFile.signature) else { return false }
         // It may have been written while it was read.
         let changed: Int = live.st_ctim.tv_sec
         return restored != current && lstat("\(production)/\(name)", &live) == 0 && live.st_ctim.tv_sec == changed

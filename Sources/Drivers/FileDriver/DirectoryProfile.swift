@@ -128,6 +128,8 @@ struct DirectoryProfile {
             let isData: Bool =
                 type == S_IFDIR ? !Self.system.contains(String(cString: name)) : type == S_IFREG || type == S_IFLNK
             guard isData, !ignored.contains(prefix + String(cString: name)) else { continue }
+            // SQLite's journals come and go, and a consistent copy has none.
+            if type == S_IFREG, SQLiteFile.database(accompaniedBy: RawName(String(cString: name))) != nil { continue }
             if type == S_IFLNK { external.addLink(name, in: dirfd(directory), at: prefix) }
             return (name, type == S_IFDIR)
         }

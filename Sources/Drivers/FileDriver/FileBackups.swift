@@ -165,6 +165,12 @@ package final class FileBackups: BackupDriver {
         guard Directory(resolving: files.path) == files, let identity = files.identity else { throw noRoot }
         if request.backup.hasImplicitRoot { try restoreOwner(of: files, like: places.production, context) }
         for query in queries { try query.verify(in: files) }
+        let damage: [RecoveryFinding] = try await SQLiteFiles(in: files).verify(
+            labelled: name.rawValue,
+            using: places.staging.appending("sqlite"),
+            ignoring: { [ignored] in ignored.covers($0.pathSegments) }
+        )
+        for finding in damage { context.report(finding) }
         try await BackupTool.run("sync", "--file-system", "--", files.path)
         // A private parent may be all that protects the files.
         for parent in missing where root == places.production && archive is TakenFiles {

@@ -79,18 +79,6 @@ extension TakeTests {
         #expect(try await !host.sh("ls -ld data data/value").contains("+"))
     }
 
-    @Test func onlyASQLiteDatabaseWrittenDuringTheBackupIsAFinding() async throws {
-        try configure("every: 1d")
-        try await host.sh("for name in app idle; do sqlite3 data/$name.db 'CREATE TABLE notes (text)'; done")
-        let write = "sqlite3 \(home)/data/app.db 'INSERT INTO notes VALUES (1)'"
-        _ = try host.scratch.script("bin/restic", #"[ "$1" != backup ] || \#(write); exec /usr/bin/restic "$@""#)
-        _ = try await take("--init")
-        #expect(try await judge().findings.map(\.id.rawValue) == ["values-altered:main/app.db"])
-        await host.fail("restore --copy a", with: "--override values-altered:main/app.db")
-        await host.fail("switch --copy a", with: "only a verified copy")
-        try await host.succeed("restore --copy a --override values-altered:main/app.db")
-    }
-
     @Test func changedPathIsNamedAndMakesABackupDue() async throws {
         try configure("every: 1d")
         _ = try await take("--init")

@@ -18,8 +18,10 @@ extension Manifest {
         let skipped: [String] = (omitted + dumps.map(\.data)).flatMap {
             ["-o", "-path", place($0).path.escapedForGlob]
         }
+        // They come and go, and a consistent copy of a SQLite database has none.
+        let journals: [String] = SQLiteFiles.companionSuffixes.flatMap { ["-o", "-type", "f", "-name", "*\($0)"] }
         for store in savedStores where store.isDirectory && !dumps.contains(where: { store.path == $0.data }) {
-            let search: [String] = [place(store.path).path, "(", "-name", Staging.name] + skipped + [")"]
+            let search: [String] = [place(store.path).path, "(", "-name", Staging.name] + skipped + journals + [")"]
             let script: String = #"find "$@" -prune -o -type f -printf . 2>/dev/null | head -c \#(Self.maxCounted)"#
             let tool = BackupTool(Command(["sh", "-c", script, "find"] + search), named: "find", within: .seconds(100))
             profile.items[store.label] = DataProfile.Item(

@@ -128,6 +128,11 @@ struct ApplicationCopy: Sendable {
                     try await backup.extract(paths, of: snapshot, into: tree, cache: area.appending("cache"))
                 }
             }
+            try await backup.applySQLiteCopies(
+                to: area.appending(Staging.Tree.copy.rawValue),
+                using: area.appending("sqlite"),
+                cache: area.appending("cache")
+            )
             try await area.appending("cache").remove()
         }
         for store in record.manifest.savedStores {

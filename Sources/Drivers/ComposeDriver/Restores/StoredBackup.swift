@@ -52,6 +52,15 @@ struct StoredBackup: Sendable {
         _ = try await BackupTool(command, errorCodes: [1: .rejected]).output(atMost: 0)
     }
 
+    /// Gives the extracted SQLite databases the content of their consistent copies, if the backup has any.
+    func applySQLiteCopies(to tree: Directory, using scratch: Directory, cache: Directory) async throws(PortError) {
+        for place in SQLiteCopies.places(in: backup) {
+            try await extract([place], of: Manifest.Snapshot(paths: [place]), into: scratch, cache: cache)
+            try await SQLiteCopies.apply(scratch.appending(place.path), to: tree)
+        }
+        try await scratch.remove()
+    }
+
     /// The fact that has the project's name.
     static let projectKey: String = "compose"
 }

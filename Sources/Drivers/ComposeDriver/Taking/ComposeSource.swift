@@ -68,13 +68,25 @@ struct ComposeSource: ResticSource {
         if !isFinal { try restarts.expect(Array(writers.joined())) }
         let start: Instant = SystemTime().instant
         let pause = ServicePause(site, in: context.directories)
-        var manifest: Manifest = try await pause.hold(writers) {
-            (stopped: [Container]) async throws(PortError) -> Manifest in
-            var manifest: Manifest = try await save(found, to: writer)
-            manifest.warnings += stopped.filter(\.wasKilled).map(\.service).unique.map {
-                "\($0) was killed, and lost any unsaved data; let it handle SIGTERM, or raise its stop_grace_period"
+        var manifest: Manifest = found.manifest
+        if site.definition.stopsServices || isFinal {
+            manifest = try await pause.hold(writers) { (stopped: [Container]) async throws(PortError) -> Manifest in
+                var manifest: Manifest = try await save(found, to: writer)
+                manifest.warnings += stopped.filter(\.wasKilled).map(\.service).unique.map {
+                    "\($0) was killed, and lost any unsaved data; let it handle SIGTERM, or raise its stop_grace_period"
+                }
+                return manifest
             }
-            return manifest
+        } else {
+            let added: [String: String] = try await sqliteCopies(of: found.manifest, context).saving(
+                to: writer,
+                context
+            ) {
+                (copies: Directory?) async throws(PortError) in
+                if let copies { try await writer.save(.directory(copies.path)) }
+                manifest = try await save(found, to: writer)
+            }
+            facts.merge(added) { own, _ in own }
         }
         manifest.warnings += staleMounts
         if !writers.joined().isEmpty {
@@ -94,6 +106,19 @@ struct ComposeSource: ResticSource {
         facts[CoverageGap.key] = CoverageGap.fact(for: found.gaps)
         facts[StoredBackup.projectKey] = manifest.deployment.name
         return facts
+    }
+
+    /// For services that keep running.
+    private func sqliteCopies(of manifest: Manifest, _ context: StepContext) -> SQLiteCopies {
+        let roots: [Directory] = manifest.snapshots.flatMap(\.paths)
+        return SQLiteCopies(
+            for: site.name,
+            of: roots,
+            omitting: manifest.omitted + roots.map { $0.appending(Staging.name) },
+            beside: Directory(resolving: manifest.deployment.directory.path),
+            or: context.directories,
+            ignoring: { _ in false }
+        )
     }
 
     private func sqliteFiles(in manifest: Manifest, after previous: Directory) async -> [Directory] {

@@ -33,11 +33,20 @@ struct IsolatedRun: Sendable {
         for overlay in overlays { try await overlay.create() }
         let databases: [Directory] = (record.manifest.sqliteFiles ?? []).map { staging.place(of: $0, in: .view) }
         for store in record.manifest.savedStores {
-            try await SQLiteFiles(in: staging.place(of: store.path, in: .view)).verify(
-                labelled: store.label,
-                including: databases,
-                request
-            )
+            let label: String = store.label
+            guard let area = staging.areas.first(where: { $0.contains(staging.place(of: store.path, in: .view)) })
+            else { continue }
+            let findings: [RecoveryFinding] = try await SQLiteFiles(in: staging.place(of: store.path, in: .view))
+                .verify(
+                    labelled: label,
+                    including: databases,
+                    using: area.appending("sqlite-check"),
+                    ignoring: { request.ignores($0.isEmpty ? label : "\(label)/\($0)") }
+                )
+            for finding in findings {
+                guard finding.code == .notChecked else { throw PortError(.rejected, finding.evidence) }
+                copy.context.report(finding)
+            }
         }
         let memory: Int? = try await site.docker.engine().memory.map { $0 / 2 }
         let json: JSON = model.json(id: copy.id, memory: memory) { staging.place(of: $0, in: .view) }

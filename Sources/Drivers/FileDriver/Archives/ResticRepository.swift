@@ -99,10 +99,14 @@ struct ResticRepository: FileArchive {
             context.print("warning: \(risk), because restic records the end of a backup only since 0.17\(choice)")
         }
         let filter: [String] = root.isEmpty ? [] : ["--include=/\(root.joined(separator: "/").escapedForGlob)"]
-        // This host's cache hides damaged metadata, and is lost with the host. With no cache, each tree costs a request.
-        let cache: [String] = context.isTest ? ["--cache-dir=\(directory).cache"] : []
+        let cache: [String] = Self.cacheOptions(forRestoreInto: directory, context)
         let restore: Command = command(["restore", backup.name, "--target=\(directory)"] + filter + cache)
         _ = try await BackupTool(restore, errorCodes: [1: .rejected]).output(atMost: 0)
+    }
+
+    /// This host's cache hides damaged metadata, and is lost with the host. With no cache, each tree costs a request.
+    static func cacheOptions(forRestoreInto directory: Directory, _ context: StepContext) -> [String] {
+        context.isTest ? ["--cache-dir=\(directory).cache"] : []
     }
 
     /// Finds missing and truncated pack files, without downloading them. It uses a temporary cache.

@@ -3,6 +3,7 @@ import Domain
 import Driver
 import Host
 import Ports
+import Synchronization
 
 /// The backups of a directory that Holdfast takes into restic. Their manifests replace all guesses about them.
 struct TakenFiles: FileArchive, ResticSource {
@@ -26,12 +27,18 @@ struct TakenFiles: FileArchive, ResticSource {
         }
         return BackupListing(
             backups.compactMap { (backup: ResticBackup) -> BackupFacts? in
-                guard var facts = backup.facts(for: self, condition: .unread), let part = backup.parts.first else {
-                    return nil
-                }
-                (facts.details[Self.snapshotKey], facts.root) = (part.id, part.paths.first.map { Directory(path: $0) })
+                let copies: [String] = SQLiteCopies.places(in: backup).map(\.path)
+                let isOwn: (String) -> Bool = { !copies.contains($0) }
+                guard var facts = backup.facts(for: self, condition: .unread),
+                    let part = backup.parts.first(where: { $0.paths.contains(where: isOwn) })
+                else { return nil }
+                facts.root = part.paths.first(where: isOwn).map { Directory(path: $0) }
+                facts.details[Self.snapshotKey] = part.id
+                facts.details[Self.lateKey] = backup.parts.first { !$0.paths.contains(where: isOwn) }?.id
+                facts.details[Self.copiesKey] = copies.isEmpty ? nil : copies.joined(separator: Self.separator)
+                facts.details[Self.copiesSizeKey] = SQLiteCopies.space(in: backup).map { "\($0)" }
                 facts.findings += backup[Self.ownersKey].flatMap { ownerFindings[$0] } ?? []
-                facts.findings += SQLiteWrites.findings(about: backup)
+                SQLiteCopies.review(&facts, of: backup)
                 ExpectedMounts.review(&facts, of: backup)
                 return facts
             }
@@ -44,14 +51,53 @@ struct TakenFiles: FileArchive, ResticSource {
         var facts: BackupFacts = try await repository.inspect(snapshot, checksRepository: false)
         (facts.point, facts.size, facts.findings) = (backup.point, backup.size, backup.findings)
         facts.doubt = backup.doubt ?? facts.doubt
+        facts.space?.add(backup.details[Self.copiesSizeKey].flatMap { UInt64($0) } ?? 0)
         return facts
     }
 
+    /// Reports how the copy differs from what the backup has recorded.
     func extract(_ request: RestoreRequest, into directory: Directory, _ context: StepContext) async throws(PortError) {
-        let (repository, snapshot): (ResticRepository, BackupFacts) = snapshot(of: request.backup)
-        var byID: RestoreRequest = request
-        byID.backup = snapshot
-        try await repository.extract(byID, into: directory, context)
+        let details: [String: String] = request.backup.details
+        guard let snapshot = details[Self.snapshotKey], let root = request.backup.root else { return }
+        let cache: [String] = ResticRepository.cacheOptions(forRestoreInto: directory, context)
+        var findings: [RecoveryFinding] = []
+        for id in [snapshot, details[Self.lateKey]].compactMap(\.self) {
+            findings += try await restore(id, of: root, into: directory, options: cache)
+        }
+        let places: [Directory] = (details[Self.copiesKey] ?? "").split(separator: Self.separator).map {
+            directory.appending(String($0))
+        }
+        // It would be an entry that the first snapshot lacks, if the agent's state is in the directory.
+        let late: Directory? = details[Self.lateKey] == nil ? nil : places.last
+        let aside = Directory(path: "\(directory).late")
+        try await late?.move(to: aside)
+        findings += try await TreeComparison.findings(
+            about: directory.appending(root.path),
+            listedBy: Restic(restic).command(["find", "--json", "--snapshot=\(snapshot)"] + cache + ["*"]),
+            at: root,
+            labelled: name.rawValue,
+            ignoring: ignored
+        )
+        for finding in findings { context.report(finding) }
+        for place in places { try await SQLiteCopies.apply(place == late ? aside : place, to: directory) }
+    }
+
+    /// restic reads each restored file back, and compares it with the hashes in the snapshot.
+    private func restore(_ snapshot: String, of root: Directory, into directory: Directory, options: [String])
+        async throws(PortError) -> [RecoveryFinding]
+    {
+        let command: Command = Restic(restic).command(
+            ["restore", snapshot, "--verify", "--target=\(directory)"] + options
+        )
+        let report = Mutex(VerificationReport(of: root, in: directory, labelled: name.rawValue, ignoring: ignored))
+        do throws(PortError) {
+            try await BackupTool(command, errorCodes: [1: .rejected]).reduce(into: ()) { _, line in
+                report.withLock { $0.read(line) }
+            }
+        } catch {
+            guard error.code == .rejected, report.withLock({ $0.explainsFailure }) else { throw error }
+        }
+        return report.withLock { $0.tally.findings }
     }
 
     func isStandby() -> Bool { false }
@@ -64,12 +110,16 @@ struct TakenFiles: FileArchive, ResticSource {
         }
         var facts: [String: String] = try await ExpectedMounts(of: [directory]).facts(for: name, in: Restic(restic))
         facts[Self.ownersKey] = await Self.owners(in: directory)
-        let databases = SQLiteWrites(in: directory, ignored: ignored)
         return ResticContent { [facts] (writer, context) async throws(PortError) in
-            let before: SQLiteWrites.Versions = await databases.versions()
-            try await writer.save(.directory(directory.path))
-            let written: [String: String] = await databases.facts(since: before, context)
-            return facts.merging(written) { own, _ in own }
+            let depth: Int = directory.path.pathSegments.count
+            let databases = SQLiteCopies(for: name, of: [directory], beside: directory, or: context.directories) {
+                ignored.covers(Array($0.path.pathSegments.dropFirst(depth)))
+            }
+            let added: [String: String] = try await databases.saving(to: writer, context) {
+                (copies: Directory?) async throws(PortError) in
+                try await writer.save(.paths([directory, copies].compactMap { $0?.path }, excluding: []))
+            }
+            return facts.merging(added) { own, _ in own }
         }
     }
 
@@ -105,6 +155,46 @@ struct TakenFiles: FileArchive, ResticSource {
     }
 
     private static let snapshotKey: String = "snapshot"
+    /// The snapshot of the SQLite databases that came into use during the backup.
+    private static let lateKey: String = "late"
+    private static let copiesKey: String = "copies"
+    private static let copiesSizeKey: String = "copiesSize"
     private static let ownersKey: String = "owners"
     private static let separator: String = "//"
+}
+
+/// The output of `restic restore --verify`.
+private struct VerificationReport {
+    private(set) var tally = FindingTally()
+    private let prefix: String
+    private let label: String
+    private let ignored: IgnoredPaths
+    private var isVerifying: Bool = false
+    private var differences: Int = 0
+    private var errors: Int?
+
+    init(of root: Directory, in target: Directory, labelled label: String, ignoring ignored: IgnoredPaths) {
+        (prefix, self.label, self.ignored) = ("ignoring error for \(target.appending(root.path))/", label, ignored)
+    }
+
+    /// Whether all errors are differences of the directory's files.
+    var explainsFailure: Bool { errors == differences }
+
+    /// Returns `false`, because any line may explain a failure.
+    mutating func read(_ line: String) -> Bool {
+        if line.hasPrefix("verifying files in ") { isVerifying = true }
+        if let count = line.firstMatch(of: #/^Fatal: There were (\d+) errors/#) { errors = Int(count.output.1) }
+        guard isVerifying, line.utf8.starts(with: prefix.utf8) else { return false }
+        let rest = String(decoding: line.utf8.dropFirst(prefix.utf8.count), as: UTF8.self)
+        let end: String.Index? = rest.firstRange(of: #/: (Unexpected content|Invalid file size|open|read) /#)?
+            .lowerBound
+        let path = String(rest[..<(end ?? rest.endIndex)])
+        differences += 1
+        if !ignored.covers(path.pathSegments) {
+            tally.add(
+                .difference(.valuesAltered, at: path, in: label, "is not restored with the content of the backup")
+            )
+        }
+        return false
+    }
 }
