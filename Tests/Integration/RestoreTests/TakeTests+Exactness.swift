@@ -129,6 +129,7 @@ extension TakeTests {
         try await host.sh("mv data lost")
         let copy = try #require(try await host.succeed("restore")["connection"])
         #expect(try await host.sh("python3 tree.py digest \(copy)") == original)
+        try await host.succeed("test")
         for fault in 1...4 {
             try intercept("*restore*", after: "python3 tree.py damage $copy \(seed * 4 + fault)")
             await host.fail("test", with: "--override ")

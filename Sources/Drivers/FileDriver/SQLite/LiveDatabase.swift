@@ -8,7 +8,8 @@ import SQLite
 ///
 /// - While nothing writes to it, its files are copied as they are, without a lock. If they have not changed meanwhile,
 ///   the copy is what a crash would have left (sqlite.org, "How To Corrupt An SQLite Database File", 1.2).
-/// - In WAL mode, SQLite's backup API reads a snapshot, which blocks no writer.
+/// - In WAL mode, SQLite's backup API reads a snapshot, which blocks no writer. If SQLite cannot open it, the
+///   database is copied and then its WAL, as in a base backup. That is valid unless the WAL has started again.
 /// - With a rollback journal, every reader blocks the writers, and the backup API either does so for the whole copy or
 ///   starts again after each write. So the file is copied without a lock, and then corrected under SQLite's shared
 ///   lock, which a timer releases in time.
@@ -51,9 +52,11 @@ struct LiveDatabase {
         let file: OpenEntry = try source.parent.file(source.name)
         if state.usesWAL {
             // Without a WAL nobody has it open, and a connection would create one.
-            if !source.needsRecovery || isRetry, try copyIfUnchanged(state) { return true }
+            if !source.needsRecovery, try copyIfUnchanged(state) { return true }
             guard source.status(of: "-wal") != nil || isRetry else { return false }
-            try copySnapshot()
+            do { try copySnapshot() } catch let error as Unavailable {
+                guard try copyWithinOneWAL() else { throw error }
+            }
             return true
         }
         // With a journal in memory, only the lock shows that a transaction is half written.
@@ -64,6 +67,17 @@ struct LiveDatabase {
 
     private func copyIfUnchanged(_ state: State) throws -> Bool {
         try copyFiles { try State(of: source) == state }
+    }
+
+    /// Each try has less to correct than the one before.
+    private func copyWithinOneWAL() throws -> Bool {
+        func generation() -> [UInt8] { (try? source.parent.file(source.name + "-wal").head(Self.walHeaderSize)) ?? [] }
+        for _ in 1...Self.maxAttempts {
+            let before: [UInt8] = generation()
+            guard before.count == Self.walHeaderSize else { return false }
+            if try copyFiles(while: { generation() == before }) { return true }
+        }
+        return false
     }
 
     private func copyUnderLock(of file: OpenEntry) throws -> Bool {
@@ -136,6 +150,8 @@ struct LiveDatabase {
 
     private static let maxAttempts: Int = 4
     private static let lockPatience: Duration = .seconds(3)
+    /// Its salt changes whenever the WAL starts again.
+    private static let walHeaderSize: Int = 32
     private static let piecesPerCheck: Int = 64
 }
 

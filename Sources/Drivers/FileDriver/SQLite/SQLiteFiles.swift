@@ -77,7 +77,8 @@ struct SQLiteFile {
 
     /// Makes its content and its journals those of the source.
     func assimilate(to source: SQLiteFile, proceeds: () throws -> Void) throws {
-        for suffix in Self.journals + [""] {
+        // The WAL then has every page that a checkpoint has written meanwhile, unless it has started again.
+        for suffix in [""] + Self.journals {
             if suffix.isEmpty || source.status(of: suffix) != nil {
                 let original: OpenEntry = try source.parent.file(source.name + suffix)
                 try parent.file(name + suffix, flags: O_RDWR | O_CREAT).assimilate(to: original, proceeds: proceeds)
