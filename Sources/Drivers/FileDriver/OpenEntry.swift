@@ -140,7 +140,7 @@ final class OpenEntry: Sendable {
 
     /// Visits the regular files at any depth. What is deleted meanwhile is skipped.
     ///
-    /// - Parameter enters: whether to search the directory with that path.
+    /// `enters` says whether to search the directory with that path.
     func forEachFile(
         at directories: [RawName] = [],
         enters: ([RawName]) -> Bool = { _ in true },
@@ -169,7 +169,7 @@ final class OpenEntry: Sendable {
 
     /// Makes its content that of the source. It writes only blocks that differ, so a repetition is fast.
     ///
-    /// - Parameter proceeds: asked before each piece; it ends the copy by throwing.
+    /// `proceeds` is called before each piece, and ends the copy by throwing.
     func assimilate(to source: OpenEntry, proceeds: () throws -> Void) throws {
         var wanted: [UInt8] = Array(repeating: 0, count: Self.pieceSize)
         var present: [UInt8] = Array(repeating: 0, count: Self.pieceSize)
@@ -230,7 +230,7 @@ final class OpenEntry: Sendable {
 final class FileWork: Sendable {
     private let isCancelled: Atomic<Bool> = Atomic(false)
 
-    /// - Parameter failure: begins the message of an error that is no `PortError`.
+    /// `failure` begins the message of an error that is no `PortError`.
     static func run<Value: Sendable>(
         failing failure: String,
         _ body: @escaping @Sendable (FileWork) throws -> Value

@@ -31,7 +31,7 @@ package final class ForeignDatabase {
     /// Copies one committed state into an empty database, with the backup API. It holds a read transaction meanwhile,
     /// which blocks writers unless the database is in WAL mode.
     ///
-    /// - Parameter proceeds: asked regularly; it ends the copy by throwing.
+    /// `proceeds` is called regularly, and ends the copy by throwing.
     package func copy(to target: ForeignDatabase, proceeds: () throws -> Void) throws {
         _ = try target.value(of: "PRAGMA journal_mode = OFF")
         _ = try target.value(of: "PRAGMA synchronous = OFF")

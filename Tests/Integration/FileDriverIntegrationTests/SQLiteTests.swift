@@ -85,7 +85,9 @@ struct SQLiteTests {
         return found.map(\.id.rawValue).sorted()
     }
 
-    @Test(arguments: ["delete", "memory", "wal", "wal; PRAGMA locking_mode = exclusive; PRAGMA wal_autocheckpoint = 20000"])
+    @Test(arguments: [
+        "delete", "memory", "wal", "wal; PRAGMA locking_mode = exclusive; PRAGMA wal_autocheckpoint = 20000",
+    ])
     func copyUnderConstantWritesHasWholeTransactions(mode: String) async throws {
         try await running("PRAGMA journal_mode = \(mode)", writing: true) {
             for _ in 1...3 {

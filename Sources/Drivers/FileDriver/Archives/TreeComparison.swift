@@ -49,9 +49,7 @@ struct TreeComparison {
     private var hasRoot: Bool = false
     private var failure: String?
 
-    /// - Parameters:
-    ///   - find: `restic find --json` for all entries of the snapshot.
-    ///   - root: the path in the snapshot that `copy` is restored from.
+    /// `find` is `restic find --json` for all entries of the snapshot, and `root` the path in it that `copy` is restored from.
     static func findings(
         about copy: Directory,
         listedBy find: Command,

@@ -47,7 +47,7 @@ package struct SQLiteCopies: Sendable {
 
     /// Saves the parts of a backup, and returns facts for its manifest.
     ///
-    /// - Parameter save: saves the roots, and in the same snapshot the given directory of copies, if there is one.
+    /// `save` saves the roots, and in the same snapshot the given directory of copies, if there is one.
     package func saving(
         to writer: ResticWriter,
         _ context: StepContext,
@@ -278,6 +278,7 @@ package struct SQLiteCopies: Sendable {
     /// - Parameters:
     ///   - place: a directory of copies, as restic has restored it. It is removed.
     ///   - tree: where restic has restored the originals, with their absolute paths.
+    /// - Throws: if an original cannot be written.
     package static func apply(_ place: Directory, to tree: Directory)
         async throws(PortError)
     {

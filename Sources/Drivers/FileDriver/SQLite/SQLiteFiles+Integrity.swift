@@ -13,6 +13,7 @@ extension SQLiteFiles {
     ///   - scratch: an unused path in a private directory. A database that has a journal is recovered there.
     ///   - isIgnored: asked with a database's path below the store.
     /// - Returns: `valuesAltered` for a damaged database, and `notChecked` for one that cannot be checked.
+    /// - Throws: if it is cancelled, or `scratch` cannot be removed.
     package func verify(
         labelled label: String,
         including known: [Directory] = [],
