@@ -90,7 +90,7 @@ package struct ComposeBackups: BackupDriver {
         try await copy(context).discard(isKnown: false)
         let record: ApplicationCopy.Record
         do throws(PortError) {
-            record = try await copy(context).restore(StoredBackup(restic: restic, backup: backup))
+            record = try await copy(context).restore(StoredBackup(restic: restic, backup: backup), request)
         } catch {
             throw error.blamingBackup(inDrill: context.isTest)
         }

@@ -61,7 +61,13 @@ extension MySQLServer: DumpEngine {
         async throws(PortError) -> [String: UInt64]
     {
         let flavor = Flavor(isMariaDB: try await container.missing(["mariadbd"]).isEmpty)
-        let copy = MySQLCopy(at: container, flavor, data: data, work: "/tmp/holdfast", administrator: "root")
+        let copy = MySQLCopy(
+            at: container,
+            flavor,
+            data: data,
+            work: "\(container.scratch)/holdfast",
+            administrator: "root"
+        )
         try await copy.create(options: settings, owner: nil)
         try await copy.loadServer(dump)
         let counts: [String: UInt64] = try await copy.client.count()

@@ -102,7 +102,7 @@ struct MongoDBTests {
             let server: String = "--engine mongodb --engine-setting address=$PWD/sockets/m.sock"
             try await host.sh(TestedSource.mongodb.write("good"))
             try await host.sh(
-                "RESTIC_CACHE_DIR=$PWD/cache \(holdfast) init --repository $PWD/backups --allow-local \(server)"
+                "RESTIC_CACHE_DIR=$PWD/cache \(holdfast) init --repository $PWD/backups --allow-local --backup-only \(server)"
             )
             #expect(try await host.sh("\(holdfast) drill run shop.yaml weekly").contains("passed"))
             try await host.sh(

@@ -54,12 +54,18 @@ struct Dump: Codable, Sendable {
         try directory.entries().map(directory.appending).filter { engine.type.replaces($0) }
     }
 
+    /// Each table with its number of rows, and the differences from the dump's fingerprints.
+    typealias Loaded = (counts: [String: UInt64], findings: [RecoveryFinding])
+
     /// Loads it into a new directory, with no network and without the image's init scripts.
-    ///
-    /// - Returns: each table with its number of rows.
-    func load(into fresh: Directory, image: String, from backup: StoredBackup, _ docker: Docker, label: String)
-        async throws(PortError) -> [String: UInt64]
-    {
+    func load(
+        into fresh: Directory,
+        image: String,
+        from backup: StoredBackup,
+        _ docker: Docker,
+        label: String,
+        ignoring isIgnored: (String) -> Bool
+    ) async throws(PortError) -> Loaded {
         try DurableFile.createDirectory(fresh.path)
         try await BackupTool.run("chown", "--", owner, fresh.path)
         var arguments: [String] = [
@@ -72,14 +78,20 @@ struct Dump: Codable, Sendable {
         do throws(PortError) {
             let dump = try BackupStream(fileName, of: backup.backup, in: backup.restic)
             let place: Place = docker.place(id, named: service)
-            let counts: [String: UInt64] = try await engine.type.load(
-                dump,
-                into: "/holdfast",
-                settings: settings,
-                in: place
-            )
+            let loaded: Loaded
+            if let type = engine.type as? any FingerprintingEngine.Type {
+                loaded = try await type.loadAndCompare(
+                    dump,
+                    into: "/holdfast",
+                    settings: settings,
+                    in: place,
+                    ignoring: isIgnored
+                )
+            } else {
+                loaded = (try await engine.type.load(dump, into: "/holdfast", settings: settings, in: place), [])
+            }
             try await docker.run(["rm", "--force", "--volumes", id])
-            return counts
+            return loaded
         } catch {
             throw PortError(
                 error.code,

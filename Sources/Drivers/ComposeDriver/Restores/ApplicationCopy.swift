@@ -47,7 +47,7 @@ struct ApplicationCopy: Sendable {
     func store(_ record: Record) throws(PortError) { try file.write(record) }
 
     /// Takes nothing from the live project.
-    func restore(_ backup: StoredBackup) async throws(PortError) -> Record {
+    func restore(_ backup: StoredBackup, _ request: RestoreRequest) async throws(PortError) -> Record {
         let (engine, manifest): (Docker.Engine, Manifest) = try await (site.docker.engine(), backup.manifest())
         guard manifest.architecture == engine.architecture else {
             throw PortError(
@@ -91,7 +91,7 @@ struct ApplicationCopy: Sendable {
                 record.manifest.deployment.services[index].image = loaded
             }
         }
-        let tables: [String: [String: UInt64]] = try await loadDumps(backup, record)
+        let tables: [String: [String: UInt64]] = try await loadDumps(backup, record, request)
         if let failure = await extraction { throw failure }
         for dump in manifest.dumps {
             try await dump.merge(
@@ -144,8 +144,8 @@ struct ApplicationCopy: Sendable {
         }
     }
 
-    private func loadDumps(_ backup: StoredBackup, _ record: Record) async throws(PortError) -> [String: [String:
-        UInt64]]
+    private func loadDumps(_ backup: StoredBackup, _ record: Record, _ request: RestoreRequest) async throws(PortError)
+        -> [String: [String: UInt64]]
     {
         var tables: [String: [String: UInt64]] = [:]
         for service in record.manifest.deployment.services {
@@ -154,7 +154,15 @@ struct ApplicationCopy: Sendable {
             let data: Directory = record.staging.place(of: dump.data, in: .loading)
             tables[service.name] = try await FreeSpace(path: data.nearestExisting.path).bound {
                 () async throws(PortError) in
-                try await dump.load(into: data, image: service.image, from: backup, site.docker, label: label)
+                let (counts, findings): Dump.Loaded = try await dump.load(
+                    into: data,
+                    image: service.image,
+                    from: backup,
+                    site.docker,
+                    label: label
+                ) { request.ignores("\(service.name):\($0)") }
+                findings.bounded.forEach(context.report)
+                return counts
             }
         }
         return tables

@@ -43,6 +43,7 @@ package struct BackupSet: Sendable {
             if let failure = await takeFailure { return .failure(BackupFault(message: failure, isOurs: false)) }
             return .failure(BackupFault(message: error.message, isOurs: error.code != .damaged))
         }
+        if listing.findings.contains(where: { $0.code == .archivingLapsed }) { await requestBackup() }
         let patience: Duration = (deadline - clock.instant) / 2
         let unchecked: String? = await repositoryCheck?.refresh(until: clock.instant + patience)
         var history: BackupHistory = await DedicatedThread.run { records?.history ?? BackupHistory() }
@@ -91,6 +92,18 @@ package struct BackupSet: Sendable {
             return "the repository has not yet recorded the drill of \(verified): \(error.message)"
         }
         return nil
+    }
+
+    /// Makes a backup due, unless one is running: only a new one continues a log that has a gap.
+    private func requestBackup() async {
+        await DedicatedThread.run {
+            guard let records, !records.isReadOnly, let lock = try? records.lockTaking() else { return }
+            defer { lock.release() }
+            var record: TakeRecord = records.take
+            record.takenAt = nil
+            // The check fails either way, and its next run tries again.
+            try? records.store(record)
+        }
     }
 
     private var takeFailure: String? {

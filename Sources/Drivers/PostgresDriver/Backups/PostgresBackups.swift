@@ -58,7 +58,8 @@ package struct PostgresBackups: BackupDriver {
     package func list(_ request: ListingRequest) async throws(PortError) -> BackupListing {
         let deadline: Instant = clock.instant + request.limit
         async let live: Lineage? = Lineage(of: replaced?.definition, within: min(request.limit, Self.maxControlTime))
-        var inventory: BackupInventory = try await scan(within: request.limit)
+        let archiving: PgBackRestArchiving = await PgBackRestArchiving(of: self, for: request)
+        var inventory: BackupInventory = try await archiving.scan(by: scan)
         inventory.trace(live: await live, recorded: Lineage(recorded: request.lineage))
         memory.inventory.withLock { [inventory] in $0 = inventory }
         if let definition, request.isForCheck, clock.instant < deadline {
@@ -68,6 +69,7 @@ package struct PostgresBackups: BackupDriver {
         }
         var listing: BackupListing = inventory.listing(of: inventory.backups.map { facts(of: $0, in: inventory) })
         listing.notes = inventory.notes.map { "backups \(name): \($0)" }
+        archiving.review(inventory, into: &listing)
         if request.isForCheck, inventory.backups.last?.log != nil, await live != nil, clock.instant < deadline,
             let server = try? production(within: min((deadline - clock.instant) / 2, Self.maxControlTime)),
             let table = await server.unloggedTable

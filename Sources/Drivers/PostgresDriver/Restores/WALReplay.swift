@@ -56,6 +56,9 @@ struct WALReplay: Sendable {
         async throws(PortError) -> CopyDirectory.Content
     {
         let first: CopyDirectory.Content = try await restore(from: source, in: copy, then: verify)
+        if source is PgBackRestRepository, let archive {
+            try archive.run(from: start, to: timeline).requireReaching(target, with: first, in: archive)
+        }
         guard let stop = first.earlierStop else { return first }
         copy.print("the WAL after the last commit drops a database or tablespace: restoring again, up to that commit")
         try await copy.owner.shell(#"cd "$1"; find . -mindepth 1 -delete"#, copy.path)
