@@ -256,7 +256,7 @@ let drivers: [Target] = [
         "Drivers/ComposeDriver",
         [
             "AgentFile", "AgentState", "BackupStorage", "CDriverScripts", "DatabaseKinds", "Domain", "Driver",
-            "DumpDriver", "FileDriver", "Host", "Ports", "SQLite",
+            "DumpDriver", "FileDriver", "Host", "Ports",
         ],
         unoptimized
     ),

@@ -53,18 +53,22 @@ extension MySQLDefinition {
         }
         guard enablingLog, let directory = BinaryLog.optionDirectory else { return changes }
         let file: Directory = directory.appending("90-holdfast.cnf")
-        try await host.site.place.script(#"umask 022; cat >"$1""#, file.path, input: BinaryLog.options)
+        let options: String = try await BinaryLog(of: host.production).missingOptions()
+        try await host.site.place.script(#"umask 022; cat >"$1""#, file.path, input: options)
         do throws(PortError) {
             try await restart(by: found.commands)
             guard try await BinaryLog(of: host.production).readiness(canBeEnabled: false) == .ready else {
-                throw PortError(.rejected, "the server does not apply \(file); enable log_bin in its own option file")
+                throw PortError(
+                    .rejected,
+                    "the server does not apply \(file); put its settings into your own option file"
+                )
             }
         } catch {
             try await file.remove()
             if await !host.isUp() { try await restart(by: found.commands) }
             throw error
         }
-        return changes + ["enabled the binary log in \(file), and restarted the server"]
+        return changes + ["set up the binary log in \(file), and restarted the server"]
     }
 
     private func restart(by commands: [String: [String]]) async throws(PortError) {

@@ -150,7 +150,7 @@ package enum RecoveryTarget: Hashable, Sendable, CustomStringConvertible {
             guard point.until == nil else {
                 throw Unavailable(
                     message:
-                        "the WAL archived after \(point.backup) does not reach \(time); choose \(point.latest) or earlier"
+                        "the log archived after \(point.backup) does not reach \(time); choose \(point.latest) or earlier"
                 )
             }
             return Selection(point: point, reaches: point.time)

@@ -31,12 +31,14 @@ package struct ServerProcess: Sendable {
             return ["stop": ["systemctl", "stop", unit], "start": ["systemctl", "start", unit]]
         }
         let origin: Substring? = words(in: "environ").first { $0.hasPrefix("PWD=") }?.dropFirst("PWD=".count)
+        // With that variable, the next discovery finds the same directory.
+        let directory = String(origin ?? "/")
         let program: String = (entry.appending("exe").target ?? program).replacing(#/ \(deleted\)$/#, with: "")
         let detached: [String] = ["sh", "-c", #"setsid -f "$@" </dev/null >/dev/null 2>&1"#, "sh"]
         let arguments: ArraySlice<String> = words(in: "cmdline").dropFirst()
         // The server may have been started by this very command.
         let line: [String] = launcher + [program] + arguments + options.filter { !arguments.contains($0) }
-        return ["stop": stop, "start": detached + ["env", "-C", String(origin ?? "/")] + line]
+        return ["stop": stop, "start": detached + ["env", "-C", directory, "PWD=\(directory)"] + line]
     }
 
     package static func absence(serving subject: String) -> PortError {

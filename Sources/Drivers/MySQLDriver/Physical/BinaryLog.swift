@@ -15,15 +15,17 @@ struct BinaryLog {
 
     /// With row events, a function cannot make a replay differ. Without that trust, only an administrator could create
     /// functions and triggers. The server deletes its files whether or not they were archived, so they stay bounded.
-    static let options: String = """
-        # Written by holdfast init, for point-in-time recovery.
-        [mysqld]
-        log_bin = binlog
-        binlog_format = ROW
-        binlog_expire_logs_seconds = 259200
-        log_bin_trust_function_creators = 1
-
-        """
+    /// A log that is on keeps its name and its expiry.
+    func missingOptions() async throws(PortError) -> String {
+        let enabling: [String] = [
+            "log_bin = binlog", "binlog_expire_logs_seconds = 259200", "log_bin_trust_function_creators = 1",
+        ]
+        let isOn: Bool = try await server.variables()["log_bin"] == "ON"
+        let lines: [String] = [
+            "# Written by holdfast init, for point-in-time recovery.", "[mysqld]", "binlog_format = ROW",
+        ]
+        return (lines + (isOn ? [] : enabling)).map { "\($0)\n" }.joined()
+    }
 
     /// Where the packages of Debian, Ubuntu and RHEL include option files from.
     static var optionDirectory: Directory? {
@@ -34,7 +36,11 @@ struct BinaryLog {
 
     func readiness(canBeEnabled: Bool) async throws(PortError) -> FoundServer.Log {
         let variables: [String: String] = try await server.variables()
-        if variables["log_bin"] != "ON", canBeEnabled, Self.optionDirectory != nil { return .needsRestart }
+        if variables["log_bin"] != "ON" || variables["binlog_format"] != "ROW", canBeEnabled,
+            Self.optionDirectory != nil
+        {
+            return .needsRestart
+        }
         return try await obstacle(variables).map { .unavailable($0) } ?? .ready
     }
 
@@ -54,13 +60,9 @@ struct BinaryLog {
     /// Why a replay would not give the same data, with the remedy.
     private func obstacle(_ variables: [String: String]) async throws(PortError) -> String? {
         guard variables["log_bin"] == "ON" else { return "its binary log is off; set log_bin, and restart it" }
-        if variables["binlog_format"] == "STATEMENT" {
-            return "its binary log has only statements; set binlog_format = ROW"
-        }
-        let volatile: String =
-            "SELECT table_name FROM information_schema.tables WHERE engine = 'MEMORY' AND \(SQL.isOwn())"
-        if variables["binlog_format"] == "MIXED", let table = try await server.values("\(volatile) LIMIT 1").first {
-            return "a replay of its statements would find the MEMORY table \(table) empty; set binlog_format = ROW"
+        // A statement may use a temporary or MEMORY table that no backup has.
+        guard variables["binlog_format"] == "ROW" else {
+            return "its binary log has statements, whose replay can give other rows; set binlog_format = ROW"
         }
         if let name = ["encrypt_binlog", "binlog_encryption"].first(where: { variables[$0] == "ON" }) {
             return "its binary log is encrypted; turn \(name) off"

@@ -33,7 +33,7 @@ struct ServerMethod {
         case .unavailable(let reason): obstacle = reason
         case .needsRestart:
             restarts = await job.mayRestart()
-            obstacle = restarts ? nil : "its log is off; add --restart, which restarts it once"
+            obstacle = restarts ? nil : "its log must be set up first; add --restart, which restarts it once"
         }
         hasLog = obstacle == nil
         let repetition: String = "Then delete \(paths.plan) and \(paths.commands), and repeat this command"
