@@ -72,10 +72,19 @@ extension MySQLDefinition {
     }
 
     private func restart(by commands: [String: [String]]) async throws(PortError) {
-        _ = try await BackupTool(Command(commands["stop"] ?? control.stop)).output(atMost: 0)
-        try await wait("stop") { host.site.isInUse(host.data) != true }
-        _ = try await BackupTool(Command(commands["start"] ?? control.start)).output(atMost: 0)
-        try await wait("start") { await host.isUp() }
+        let (stop, start): ([String], [String]) = (commands["stop"] ?? control.stop, commands["start"] ?? control.start)
+        // An interruption must not leave it stopped.
+        try await StepContext.cleanUp { () async throws(PortError) in
+            if stop.starts(with: ["systemctl", "stop"]) {
+                // systemd stops the units that require this one too, and only a restart starts them again.
+                _ = try await BackupTool(Command(["systemctl", "restart"] + stop.dropFirst(2))).output(atMost: 0)
+            } else {
+                _ = try await BackupTool(Command(stop)).output(atMost: 0)
+                try await wait("stop") { host.site.isInUse(host.data) != true }
+                _ = try await BackupTool(Command(start)).output(atMost: 0)
+            }
+            try await wait("start") { await host.isUp() }
+        }
     }
 
     private func wait(_ verb: String, until isDone: () async -> Bool) async throws(PortError) {

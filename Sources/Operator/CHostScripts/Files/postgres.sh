@@ -166,6 +166,10 @@ copy_primary() {
     install -d -o postgres -g postgres -m 700 "$copy"
     as_rejoin as_postgres "$programs/pg_basebackup" -w -R -c fast -p "$port" -D "$copy" ||
         fail "the copy has failed, and the server here is as it was: repair that, then run this again"
+    # Once promoted, a server whose archive command cannot run would keep all WAL.
+    archiving=$(grep -o '/etc/holdfast-pgbackrest/[A-Za-z0-9-]*\.conf' "$copy/postgresql.auto.conf" | head -n 1 || true)
+    [ -z "$archiving" ] || { [ -e "$archiving" ] && command -v pgbackrest >/dev/null; } ||
+        fail "$other archives its WAL: install pgbackrest here, copy $archiving with its owner from there, then run this again"
     echo "listen_addresses = '*'" >>"$copy/postgresql.auto.conf"
     # Once promoted, it would wait for a standby that is gone.
     find "$copy" -maxdepth 1 -name 'postgresql*.conf' -exec sed -i '/^[[:space:]]*synchronous_standby_names/d' {} +

@@ -82,14 +82,26 @@ struct ArchivingServer: Sendable {
         if !(1...seconds).contains(Int64(setting("archive_timeout")) ?? 0) {
             changes.append(("archive_timeout", "\(seconds)s"))
         }
-        if setting("wal_level") == "minimal" { changes.append(("wal_level", "replica")) }
+        // After an attempt that was undone, the server runs with a higher level than it would start with.
+        let files: String =
+            "SELECT 'fact level ' || lower(setting) FROM pg_file_settings WHERE name = 'wal_level' ORDER BY seqno"
+        if try await call("sql", files)["level"].last == "minimal" || setting("wal_level") == "minimal" {
+            changes.append(("wal_level", "replica"))
+        }
         // An earlier attempt may have left it on only until the next restart.
         changes.append(("archive_mode", needsRestart ? "on" : setting("archive_mode")))
         try await alter(changes)
         guard needsRestart else { return }
-        let launch: [String] = ["env", "-C", "/", "-u", "AWS_ACCESS_KEY_ID", "-u", "AWS_SECRET_ACCESS_KEY"]
-        // A stop that has timed out may still succeed, so the start is always tried.
-        let stop: HostAnswer = await host.run(launch + found["stop"], input: "")
+        let launch: [String] = [
+            "env", "-C", "/", "-u", "AWS_ACCESS_KEY_ID", "-u", "AWS_SECRET_ACCESS_KEY", "PGCTLTIMEOUT=3600",
+        ]
+        // systemd stops the units that require this one too, and only a restart starts them again.
+        if let program = found["stop"].first, ["systemctl", "pg_ctlcluster"].contains(program) {
+            let words: [String] = launch + found["stop"].map { $0 == "stop" ? "restart" : $0 }
+            if await Task(operation: { await host.run(words, input: "") }).value.hasSucceeded { return }
+        }
+        // An interruption must not leave it stopped. A stop that has timed out may still succeed, so the start is always tried.
+        let stop: HostAnswer = await Task { await host.run(launch + found["stop"], input: "") }.value
         let start: HostAnswer = await Task { await host.run(launch + found["start"], input: "") }.value
         guard let failed = [start, stop].first(where: { !$0.hasSucceeded }) else { return }
         let remedy: String = "check that it runs, or start it: \(HostScript.command(found["start"]))"
