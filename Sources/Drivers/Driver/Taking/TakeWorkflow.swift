@@ -240,7 +240,7 @@ package struct TakeWorkflow: Sendable {
     )
         async throws(PortError)
     {
-        do throws(PortError) {
+        do {
             async let _ = archiveLogMeanwhile(as: author, confirm: confirmation(of: generation))
             try await copyAndCheck(as: author, generation)
             try await readCopies(generation, &record)

@@ -44,6 +44,10 @@ struct DumpLoad: Sendable {
             if let stage {
                 try await load(omittingRows: true)
                 isStaged = try await stage(self)
+                // A subscription would keep the second load from replacing it.
+                if !isStaged, let database = dump.database, database != "postgres" {
+                    try await copy.session.drop(database)
+                }
             }
             if !isStaged { try await load(omittingRows: false) }
             if let roles { try await copy.session.run(outputOf: ["cat", roles]) }

@@ -37,9 +37,14 @@ struct StagedDatabase: Sendable {
                 FROM pg_class WHERE oid >= 16384 AND relnamespace <> 'pg_toast'::regnamespace HAVING \(hasQueries)
             """
         )
-        let commits: String =
-            "(current_setting('synchronous_standby_names') = '' OR EXISTS (TABLE pg_stat_replication))"
-        return try await production.holds((facts + [commits]).joined(separator: " AND "))
+        let commits: String = """
+            (current_setting('synchronous_standby_names') = '' OR EXISTS (SELECT FROM pg_stat_replication WHERE sync_state IN ('sync', 'quorum')))
+            """
+        // The application is still running, and needs its connections.
+        let connections: String = """
+            (SELECT current_setting('max_connections')::int - count(*) FROM pg_stat_activity WHERE backend_type = 'client backend') > \(2 * CopyDirectory.jobs + 10)
+            """
+        return try await production.holds((facts + [commits, connections]).joined(separator: " AND "))
     }
 
     /// - Returns: a session in the loaded database.
@@ -49,9 +54,14 @@ struct StagedDatabase: Sendable {
         let space = FreeSpace(path: server.files.data)
         // For the tables, and for their indexes and the WAL.
         try space.require(bytes * 2)
+        // It may be on another volume, and the server stops when that is full.
+        let wal = FreeSpace(path: "\(server.files.data)/pg_wal/")
+        try wal.require()
         try await copy.owner.run(["sh", "-c", String(cString: script_replace), "sh", record], input: names.restored)
         let load = DatabaseLoad(copy: copy, production: production, target: production)
-        try await space.bound { () async throws(PortError) in try await load.stage(archive, bytes: bytes, as: names) }
+        try await space.bound { () async throws(PortError) in
+            try await wal.bound { () async throws(PortError) in try await load.stage(archive, bytes: bytes, as: names) }
+        }
         return production.using(names.restored)
     }
 
@@ -87,7 +97,14 @@ struct StagedDatabase: Sendable {
     /// Drops it, unless it has gone with the server's data.
     func drop() async throws(PortError) {
         guard let name else { return }
-        if try server.production.hasData { try await server.production.session().drop(name) }
+        if try server.production.hasData {
+            let session: SuperuserSession = try await server.production.session()
+            if try await session.holds("pg_is_in_recovery()") {
+                copy.print("this server is a standby now; on the primary, run DROP DATABASE \(name.sqlIdentifier)")
+            } else {
+                try await session.drop(name)
+            }
+        }
         try await forget()
     }
 

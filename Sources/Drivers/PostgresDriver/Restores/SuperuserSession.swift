@@ -113,7 +113,7 @@ struct SuperuserSession: Sendable {
                 """
             )
             try await using(database).run(
-                #"SELECT format('DROP SUBSCRIPTION %I', subname) FROM \#(subscriptions) \gexec"#
+                #"SET default_transaction_read_only = off; SELECT format('DROP SUBSCRIPTION %I', subname) FROM \#(subscriptions) \gexec"#
             )
         }
         // Without a superuser, FORCE fails on an autovacuum worker.
