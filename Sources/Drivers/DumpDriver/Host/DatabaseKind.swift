@@ -37,9 +37,9 @@ package protocol DatabaseKind: EngineDefinition {
     /// For `holdfast init`: the remaining keys, as the running server shows them.
     func discover() async throws(PortError) -> FoundServer
 
-    /// For `holdfast init`: changes what the discovered settings need on the server.
+    /// For `holdfast init`: changes what the discovered settings need on the server. `enablingLog` also restarts it
+    /// with its log enabled; a failure leaves it running as before.
     ///
-    /// - Parameter enablingLog: whether to restart it with its log enabled. A failure leaves it running as before.
     /// - Returns: a sentence for each change.
     func prepare(_ found: FoundServer, enablingLog: Bool) async throws(PortError) -> [String]
 }

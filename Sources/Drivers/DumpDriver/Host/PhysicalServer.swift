@@ -24,6 +24,7 @@ package protocol PhysicalServer: DumpedServer {
     ///   - log: the files that continue them, in order. They may be changed.
     ///   - end: no later transaction is applied; `nil` for all.
     ///   - context: receives what the replay has not brought back exactly.
+    /// - Throws: ``PortError/Code/rejected`` if the server does not start, or cannot apply the log.
     func open(replaying log: [String], until end: Timestamp?, _ context: StepContext) async throws(PortError)
 
     /// Reads all of the copy's tables with the engine's own integrity check.
