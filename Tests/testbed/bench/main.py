@@ -16,6 +16,7 @@ from testbed.bench import many
 from testbed.bench import monitoring
 from testbed.bench import objects
 from testbed.bench import overload
+from testbed.bench import recovery
 from testbed.bench import restore
 from testbed.bench import self_failures
 from testbed.bench import soak
@@ -84,6 +85,7 @@ def main():
     objects.add_command(commands)
     take.add_command(commands)
     restore.add_command(commands)
+    recovery.add_command(commands)
     compose.add_command(commands)
     listing.add_command(commands)
     limits.add_command(commands)

@@ -46,6 +46,7 @@ WAYS = {
     "deploy/bench listing": "deploy/lab down; {} --backups 10 --runs 1",
     "deploy/bench overload": "deploy/lab down; {} --seconds 10 --load 4",
     "deploy/bench postgres --against": "deploy/lab down; {} --runs 1",
+    "deploy/bench recovery": "deploy/lab down; {} --size 50",
     "deploy/bench restore": "deploy/lab down; {} --size 50 --runs 1",
     "deploy/bench s3": "deploy/lab down; {} --objects 100 --listed 1000",
     "deploy/bench self-failures": "deploy/lab down; {} --only standby-agent-killed",
