@@ -151,6 +151,18 @@ extension Restic {
         try await listing(of: set, within: limit).backups
     }
 
+    /// The same, and the batches of the set's log. Each start of restic costs half a second.
+    package func backupsAndLog(of set: BackupName, within limit: Duration) async throws(PortError)
+        -> (backups: [ResticBackup], log: [ResticBackup])
+    {
+        let sets: [BackupName] = [set, set.log]
+        let all: [ResticBackup.Snapshot] = try await snapshots(sets.map(ResticBackup.filter), within: limit).found
+        let found: [[ResticBackup]] = sets.map { set in
+            Self.backups(among: all.filter { $0.value(of: "holdfast-set") == set.rawValue })
+        }
+        return (found[0], found[1])
+    }
+
     func listing(of set: BackupName, within limit: Duration) async throws(PortError) -> (
         backups: [ResticBackup], isWhole: Bool
     ) {
@@ -158,6 +170,10 @@ extension Restic {
             [ResticBackup.filter(for: set)],
             within: limit
         )
+        return (Self.backups(among: all), isWhole)
+    }
+
+    private static func backups(among all: [ResticBackup.Snapshot]) -> [ResticBackup] {
         let groups: [String?: [ResticBackup.Snapshot]] = Dictionary(grouping: all) { $0.value(of: "backup") }
         var backups: [ResticBackup] = groups.compactMap { name, snapshots -> ResticBackup? in
             guard let name, let start = snapshots.first?.value(of: "start").flatMap({ Timestamp($0) }) else {
@@ -170,7 +186,7 @@ extension Restic {
             guard let rank = backups[index].author?.rank else { continue }
             if rank < highest { backups[index].isStale = true } else { highest = rank }
         }
-        return (backups, isWhole)
+        return backups
     }
 
     /// A shell command that prints a part, and the variables that it needs.

@@ -10,13 +10,14 @@ extension ResticTaker {
     package func archiveLog(as author: BackupAuthor, _ context: StepContext, confirm: Confirmation)
         async throws(PortError) -> Bool
     {
+        let stored: (backups: [ResticBackup], log: [ResticBackup]) = try await own.backupsAndLog(of: name, within: Self.listingLimit)
         // The backup before the newest must reach it, so that no second between them is missing. One that a fast clock
         // has dated ahead is not the newest.
         let now: Timestamp = SystemTime().wall
-        let starts: [String?] = try await backups(in: own).filter { $0.point != nil && $0.start <= now }.suffix(2).map {
+        let starts: [String?] = stored.backups.filter { $0.point != nil && $0.start <= now }.suffix(2).map {
             $0[ArchivedLog.startKey]
         }
-        var log = ArchivedLog(try await logTaker.backups(in: own))
+        var log = ArchivedLog(stored.log)
         let rotation: Timestamp = SystemTime().wall
         let files: [LogFile] = try await source.rotateLog()
         for case let start? in starts {

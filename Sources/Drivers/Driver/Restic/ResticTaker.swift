@@ -294,7 +294,7 @@ package struct ResticTaker: BackupTaker {
 
     /// About half of what can be listed.
     private static let maxSnapshots: Int = 20_000
-    private static let listingLimit: Duration = .seconds(600)
+    static let listingLimit: Duration = .seconds(600)
     /// A lost region must not delay backups for long. restic caches what it has read by then.
     private static let copyListingLimit: Duration = .seconds(60)
 }
