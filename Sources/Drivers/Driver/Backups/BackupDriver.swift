@@ -64,6 +64,8 @@ package struct ListingRequest: Sendable {
     package var lineage: String?
     /// The loss that the check allows.
     package var maxLoss: Duration?
+    /// Whether this host may take backups now. Behind a fence, that needs a valid lease.
+    package var mayTakeBackups: Bool = false
 
     package init(limit: Duration = .seconds(3600), isForCheck: Bool = false, lineage: String? = nil) {
         (self.limit, self.isForCheck, self.lineage) = (limit, isForCheck, lineage)

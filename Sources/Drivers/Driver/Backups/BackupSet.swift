@@ -38,6 +38,7 @@ package struct BackupSet: Sendable {
         do throws(PortError) {
             var request = ListingRequest(limit: deadline - clock.instant, isForCheck: true, lineage: lineage)
             request.maxLoss = limits.age
+            request.mayTakeBackups = await DedicatedThread.run { (try? schedule?.generation()) != nil }
             listing = try await driver.list(request)
         } catch {
             if let failure = await takeFailure { return .failure(BackupFault(message: failure, isOurs: false)) }

@@ -39,8 +39,9 @@ struct PgBackRestArchiving {
             let session = try? await server.session(), var queue = await Self.queue(in: session)
         else { return }
         isWatched = true
-        // Behind a fence, the host may have been deposed without knowing it.
-        if take.application == nil, queue.isOn, queue.pause < Self.maxPause, Self.claimSwitch(of: server, for: request)
+        // Behind a fence, a host without a lease may have been deposed without knowing it.
+        if take.application == nil || request.mayTakeBackups, queue.isOn, queue.pause < Self.maxPause,
+            Self.claimSwitch(of: server, for: request)
         {
             let timeline: Int? = try? await repository.newestTimeline(within: min(request.limit / 3, Self.maxPause))
             isStorageSilent = timeline == nil
