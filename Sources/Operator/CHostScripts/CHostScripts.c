@@ -8,6 +8,9 @@ const char *const host_script_add_controllers = (const char[]){
 const char *const host_script_applications = (const char[]){
 #embed "Files/applications.sh" suffix(, 0)
 };
+const char *const host_script_archives = (const char[]){
+#embed "Files/archives.sh" suffix(, 0)
+};
 const char *const host_script_archiving = (const char[]){
 #embed "Files/archiving.sh" suffix(, 0)
 };
@@ -25,6 +28,9 @@ const char *const host_script_change_address = (const char[]){
 };
 const char *const host_script_check_configuration = (const char[]){
 #embed "Files/check-configuration.sh" suffix(, 0)
+};
+const char *const host_script_cluster_archiving = (const char[]){
+#embed "Files/cluster-archiving.sh" suffix(, 0)
 };
 const char *const host_script_etcd = (const char[]){
 #embed "Files/etcd.sh" suffix(, 0)
@@ -47,11 +53,17 @@ const char *const host_script_need_journal = (const char[]){
 const char *const host_script_need_rsync = (const char[]){
 #embed "Files/need-rsync.sh" suffix(, 0)
 };
+const char *const host_script_pgbackrest_push = (const char[]){
+#embed "Files/pgbackrest-push.sh" suffix(, 0)
+};
 const char *const host_script_postgres = (const char[]){
 #embed "Files/postgres.sh" suffix(, 0)
 };
 const char *const host_script_put_der = (const char[]){
 #embed "Files/put-der.sh" suffix(, 0)
+};
+const char *const host_script_repository_folder = (const char[]){
+#embed "Files/repository-folder.sh" suffix(, 0)
 };
 const char *const host_script_rotate_secret = (const char[]){
 #embed "Files/rotate-secret.sh" suffix(, 0)

@@ -17,24 +17,38 @@ struct HostScript: Sendable {
     static let backups: HostScript = HostScript(host_script_backups)
     static let bundle = HostScript(host_script_bundle, host_script_certificates)
     static let certificates = HostScript(host_script_certificates)
+    static let clusterArchiving: HostScript = HostScript(host_script_repository_folder, host_script_cluster_archiving)
     static let etcd = HostScript(host_script_etcd)
     static let makeEtcdRenewable = HostScript(host_script_make_etcd_renewable)
     static let needJournal = HostScript(host_script_need_journal)
     static let needRsync = HostScript(host_script_need_rsync)
+    static let pgBackRestPush: HostScript = HostScript(host_script_pgbackrest_push)
     static let postgres = HostScript(host_script_postgres)
     static let putDER = HostScript(host_script_put_der)
     static let unpack = HostScript(host_script_unpack)
 
     // The steps of commands.
     static let addControllers = HostScript(host_script_check_configuration, host_script_add_controllers)
-    static let applications = HostScript(host_script_check_configuration, host_script_applications)
-    static let archiving: HostScript = HostScript(host_script_find_database, host_script_archiving)
-    static let changeAddress = HostScript(host_script_change_address)
+    static let applications = HostScript(
+        host_script_check_configuration,
+        host_script_archives,
+        host_script_applications
+    )
+    static let archiving: HostScript = HostScript(
+        host_script_find_database,
+        host_script_repository_folder,
+        host_script_archiving
+    )
+    static let changeAddress = HostScript(host_script_archives, host_script_change_address)
     static let findDatabase: HostScript = HostScript(host_script_find_database)
     static let history = HostScript(host_script_history)
     static let maintenance = HostScript(host_script_maintenance)
-    static let rotateSecret = HostScript(host_script_check_configuration, host_script_rotate_secret)
-    static let uninstall = HostScript(host_script_uninstall)
+    static let rotateSecret = HostScript(
+        host_script_check_configuration,
+        host_script_archives,
+        host_script_rotate_secret
+    )
+    static let uninstall = HostScript(host_script_archives, host_script_uninstall)
 
     /// Its text as one of the commands of a ``HostBundle/Part``.
     var inlined: String { text.split(separator: "\n").joined(separator: "\n        ") }

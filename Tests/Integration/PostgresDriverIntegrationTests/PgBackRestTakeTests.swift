@@ -11,27 +11,30 @@ import Testing
 @testable import PostgresDriver
 @testable import PostgresFixtures
 
-/// Two repositories, filled by the guide's archive script. pgBackRest dates backups by the server's clock.
+/// Two repositories, filled by the archive script of a cluster. pgBackRest dates backups by the server's clock.
 @Suite(aFewAtOnce) struct PgBackRestTakeTests {
     private let site: RestoreSite
 
     init() throws {
-        site = try RestoreSite(settings: ["archive_command": #"'sh "$PWD.backups/pgbackrest-push" %p'"#])
+        site = try RestoreSite(settings: [
+            "archive_command": #"'bash "$PWD.backups/pgbackrest-push" main %p "$PWD.backups/all.conf"'"#
+        ])
         let source: String = #filePath
         let root: String = source.components(separatedBy: "/Tests/Integration/")[0]
         let script: String = #"""
-            printf '%s\n' "$1" | sed -n '/^#!/,/^exit/p' |
-                sed "s|/etc/pgbackrest/conf.d|$PWD|; s|/var/spool/pgbackrest|$PWD/spool|g" >pgbackrest-push
+            printf %s "$1" >pgbackrest-push
             common='[global] log-level-file=off compress-type=lz4'
             printf '%s\n' '[main]' "pg1-path=$PGDATA" $common start-fast=y "lock-path=$PWD/lock" >all.conf
             for repo in repo1 repo2; do
-                printf '%s\n' $common "$repo-path=$PWD/$repo" >$repo.conf
                 printf "$repo-%s\n" "path=$PWD/$repo" bundle=y retention-full=1 retention-diff=1 >>all.conf
             done
             """#
         try site.shell(
             script,
-            try String(contentsOfFile: "\(root)/deploy/guide/restore/point-in-time.md", encoding: .utf8)
+            try String(
+                contentsOfFile: "\(root)/Sources/Operator/CHostScripts/Files/pgbackrest-push.sh",
+                encoding: .utf8
+            )
         )
     }
 
@@ -82,6 +85,24 @@ import Testing
         for source in [backups, try region(2, within: nil)] {
             _ = try await site.restore(source, to: .time(time), query: "SELECT count(*) = 101 FROM orders")
         }
+    }
+
+    @Test func walIsDroppedOnlyForTheLostRepository() async throws {
+        try await take(try region(1, within: nil), isFirst: true)
+        // Sparse files make the queue larger than any disk.
+        try site.shell(
+            #"""
+            mkdir -p copy/pg_wal/archive_status && cp -r "$PGDATA/global" copy && mv repo2 lost
+            sed "s|^pg1-path=.*|pg1-path=$PWD/copy|" all.conf >copy.conf
+            cd copy
+            for name in 00000008.history 00000009.history; do echo 1 >pg_wal/$name; : >pg_wal/archive_status/$name.ready; done
+            push() { bash ../pgbackrest-push main pg_wal/00000008.history ../copy.conf; }
+            if push; then exit 1; fi
+            ls ../repo1/archive/main/*/00000008.history ../repo1/archive/main/*/00000009.history || exit 1
+            truncate -s 15T pg_wal/00000009.history && push || exit 1
+            test ! -e ../repo2 && test -e pg_wal/archive_status/00000009.history.repo1
+            """#
+        )
     }
 
     @Test func failedRestoreOfADifferentialStartsOneNewChain() async throws {

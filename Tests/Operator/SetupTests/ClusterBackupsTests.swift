@@ -27,9 +27,15 @@ struct ClusterBackupsTests {
 
     private func bundle(_ host: String) throws -> StoredBundle { try StoredBundle(bench.path("acme/hosts/\(host)")) }
 
-    private func backups(on host: String) throws -> BackupDefinition {
+    /// As the host's own shell writes it for that method.
+    private func backups(on host: String, method: String = "dumps") throws -> BackupDefinition {
         let text: String = try bundle(host).file("agent.yaml") ?? ""
-        try bench.write(text.replacing("@POSTGRES_", with: "/"), to: "agent.yaml")
+        let commands: [String] = [
+            "choose_method() { method=\(method); }", "setting() { :; }", "choose_backups",
+            HostScript.command(["printf", "%s", text]) + #" | sed "$backup_filling""#,
+        ]
+        let run: Program = try ScriptedHost([:]).run(HostScript.clusterArchiving.running(commands))
+        try bench.write(run.output.replacing("@POSTGRES_", with: "/"), to: "agent.yaml")
         let resources: AgentResources = try AgentResources.read(bench.path("agent.yaml"))
         let definition: BackupDefinition = try #require(resources.backups?.values.first)
         try definition.validate(at: "backups.main")
@@ -63,6 +69,52 @@ struct ClusterBackupsTests {
         }
     }
 
+    @Test func eachRegionArchivesIntoBothEncryptedRepositories() async throws {
+        _ = await initialize(Self.regional)
+        let password: String = try TextFile.read(bench.path("acme/backup-password.key"))
+        for (host, own) in [("10.1.0.5", 1), ("10.2.0.5", 2)] {
+            let definition: BackupDefinition = try backups(on: host, method: "archiving")
+            #expect(definition.restic == nil && definition.restore?.database == nil)
+            #expect(definition.pgbackrest?.repository == own && definition.pgbackrest?.copies == [3 - own])
+            #expect(definition.pgbackrest?.config?.path == "/etc/holdfast-pgbackrest/acme-shop.conf")
+            let file: String = try #require(try bundle(host).file("pgbackrest.conf"))
+            let lines: [String] = [
+                "repo1-s3-endpoint=east.example.com\n", "repo2-s3-endpoint=west.example.com\n",
+                "repo\(own)-cipher-pass=\(password)", "repo\(own)-s3-key-secret=s3-secret\n",
+            ]
+            #expect(lines.filter { !file.contains($0) } == [])
+        }
+    }
+
+    @Test(arguments: [("sftp:a:/b --dumps", false), ("rclone:a:b", true), ("sftp:a:relative", true)])
+    func dumpsNeedNothingOfPgBackRest(options: String, warns: Bool) async throws {
+        let run = await initialize("--repository \(options)".split(separator: " ").map { String($0) })
+        #expect(run.code == 0 && run.error.contains("without point-in-time recovery") == warns, "\(run.error)")
+        #expect(try !bundle("10.1.0.5").text.contains("choose_backups"))
+        #expect(try backups(on: "10.1.0.5").restic != nil)
+    }
+
+    @Test func aNewS3KeyReachesPgBackRestInBundlesAndOnHosts() async throws {
+        _ = await initialize(Self.regional)
+        var stored: StoredBundle = try bundle("10.1.0.5")
+        let host = try ScriptedHost([:])
+        let file: String = "etc/holdfast-pgbackrest/acme-shop.conf"
+        try FileManager.default.createDirectory(
+            atPath: host.root.file("etc/holdfast-pgbackrest"),
+            withIntermediateDirectories: true
+        )
+        try host.root.write(file, try #require(stored.file("pgbackrest.conf")))
+        let key: String = "[default]\naws_access_key_id = new\naws_secret_access_key = a/b&c=\n"
+        ClusterArchiving.replace(ClusterArchiving.options(repeating: "backup-s3.key", key), in: &stored)
+        #expect(try host.maintain(HostScript.rotateSecret.calling("replace_storage_key", "new", "a/b&c=")).status == 0)
+        let text: String = try #require(host.root.text(file))
+        #expect(text == stored.file("pgbackrest.conf"))
+        #expect(
+            text.contains("repo2-s3-key=new\n") && text.contains("repo1-s3-key-secret=a/b&c=\n")
+                && !text.contains("s3-secret")
+        )
+    }
+
     @Test func anExistingSharedRepositoryKeepsItsPassword() async throws {
         try bench.write("old one\r\n", to: "password")
         _ = await initialize(["--repository", Self.east, "--password-file", bench.path("password")])
@@ -93,6 +145,7 @@ struct ClusterBackupsTests {
         try edit.save()
         let stored: StoredBundle = try bundle("10.1.0.5")
         #expect(!stored.text.contains(Self.east) && !stored.text.contains("restore-stop"))
+        #expect(stored.file("pgbackrest.conf") == nil && stored.file("agent.yaml")?.contains("pgbackrest") == false)
         #expect(stored.file(ClusterBackups.passwordFile) != nil)
         #expect(try Program("sh", "-n", stored.path).status == 0)
     }
@@ -103,6 +156,7 @@ struct ClusterBackupsTests {
         ("/var/backups", "--allow-local"), ("https://example.com/b", "write a location"),
         ("rest:https://me:secret@example.com/", "could read its password"), ("sftp:a:b --rpo 1m", "from 5m"),
         ("sftp:a:b --watch-only", "with --watch-only"), ("sftp:a:b --mysql", "with --mysql"),
+        ("sftp:a:b --dumps --restart", "need no restart"),
     ])
     func badOptionsAreRefusedBeforeAnyFileIsWritten(options: String, reason: String) async {
         let run = await initialize("--repository \(options)".split(separator: " ").map { String($0) })

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Follows find-database.sh: what `holdfast init` needs to archive WAL with pgBackRest. Each function takes the data directory first.
+# Follows find-database.sh and repository-folder.sh: what `holdfast init` needs to archive WAL with pgBackRest. Each function takes the data directory first.
 : "${as_owner=}" "${owner=}" "${data=}" "${login=}" "${port=}" "${socket=}"
 
 # shellcheck disable=SC2046 # These are names of variables.
@@ -35,24 +35,15 @@ run_as_owner() {
     $as_owner "$@" </dev/null
 }
 
-# Takes a directory, and the name of one in it that the owner gets. restic keeps its own files there private.
 create_repository() {
     locate_postgres "$1"
-    if [ ! -e "$2/$3" ]; then
-        (umask 066 && mkdir -p "$2") || true
-        if [ -O "$2" ] && [ ! -L "$2" ] && { [ -d "$2/snapshots" ] || [ -z "$(ls -A "$2")" ]; }; then chmod o+x "$2"; fi
-        $as_owner mkdir -m 700 "$2/$3" 2>/dev/null || { mkdir -m 700 "$2/$3" && chown -h "$owner:" "$2/$3"; }
-    fi
-    $as_owner test -w "$2/$3" || { rmdir "$2/$3" 2>/dev/null; refuse "$owner cannot write to $2/$3"; }
+    create_folder "$2" "$3"
 }
 
-# Takes a directory of root, the name of a file in it, and its text. Only the owner can read it.
+# Takes a file and its text.
 install_configuration() {
     locate_postgres "$1"
-    install -d -m 755 "$2"
-    (umask 277 && printf %s "$4" >"$2/$3.new")
-    chown "$owner" "$2/$3.new"
-    sync "$2/$3.new"
-    mv "$2/$3.new" "$2/$3"
-    sync "$2"
+    stage_configuration "$2" "$3"
+    mv "$2.new" "$2"
+    sync "${2%/*}"
 }

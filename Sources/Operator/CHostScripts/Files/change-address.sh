@@ -1,5 +1,5 @@
 #!/bin/sh
-# The steps of holdfast change-address, after maintenance.sh.
+# The steps of holdfast change-address, after maintenance.sh and archives.sh.
 
 # The previous address tells a second run from a mistyped address.
 remember_address() { echo "$1" >previous-address; }
@@ -20,7 +20,7 @@ readdress() { if grep -qsF "$old" "$1"; then rewrite "$1" sed -E "$substitutions
 # update_files OLD NEW SED-SCRIPT
 update_files() {
     old=$1 new=$2 substitutions=$3
-    for file in host agent.yaml controller.yaml etcd.env *.dsn *.url; do readdress "$file"; done
+    for file in host agent.yaml controller.yaml etcd.env *.dsn *.url $(cluster_archives); do readdress "$file"; done
     for login in *.dsn; do
         use_server "$login" || continue
         files=$(sql "SELECT current_setting('hba_file') UNION SELECT sourcefile FROM pg_file_settings

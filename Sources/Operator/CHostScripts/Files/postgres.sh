@@ -6,6 +6,8 @@
 
 has_server=yes
 prefix=
+# From cluster-archiving.sh: a query for the settings that it needs, and a script of sed for agent.yaml.
+archive_settings='' backup_filling=''
 as_postgres() { (cd / && runuser -u postgres -- "$@"); }
 setting() { as_postgres "$programs/postgres" -C "$1" -D "$settings"; }
 client() { as_postgres "$programs/psql" -XAtqw -v ON_ERROR_STOP=1 -p "$port" -d postgres "$@"; }
@@ -50,7 +52,7 @@ find_server() {
     # shellcheck disable=SC2086
     standbys=$(printf '"%s", ' $servers $agent_addresses | sed 's/, $//')
     filling="s|@${prefix}POSTGRES_DATA@|$data|; s|@${prefix}POSTGRES_PROGRAMS@|$programs|; s|@${prefix}POSTGRES_UNIT@|$unit|"
-    filling="$filling; s|@${prefix}POSTGRES_SOCKET@|$socket|; s|@${prefix}POSTGRES_STANDBYS@|$standbys|"
+    filling="$filling; s|@${prefix}POSTGRES_SOCKET@|$socket|; s|@${prefix}POSTGRES_STANDBYS@|$standbys|${backup_filling:+; $backup_filling}"
 }
 
 rule() { case $3 in *:*) echo "host $1 $2 $3/128 $4" ;; *) echo "host $1 $2 $3/32 $4" ;; esac }
@@ -78,9 +80,10 @@ missing_settings() {
             WHEN 'wal_log_hints' THEN setting = 'off' AND current_setting('data_checksums') = 'off'
             WHEN 'wal_level' THEN setting = 'minimal' WHEN 'max_wal_senders' THEN setting::int < 4
             WHEN 'wal_keep_size' THEN setting = '0' END"
+    [ -z "$archive_settings" ] || sql "$archive_settings"
 }
 
-needs_restart() { [ -n "$1" ] && echo "$1" | grep -qv ^wal_keep_size; }
+needs_restart() { [ -n "$1" ] && echo "$1" | grep -Eqv '^(wal_keep_size|archive_command|archive_timeout|archive_mode TO) '; }
 
 restart_server() {
     systemctl restart "$unit" || true
@@ -167,8 +170,8 @@ copy_primary() {
     as_rejoin as_postgres "$programs/pg_basebackup" -w -R -c fast -p "$port" -D "$copy" ||
         fail "the copy has failed, and the server here is as it was: repair that, then run this again"
     # Once promoted, a server whose archive command cannot run would keep all WAL.
-    archiving=$(grep -o '/etc/holdfast-pgbackrest/[A-Za-z0-9-]*\.conf' "$copy/postgresql.auto.conf" | head -n 1 || true)
-    [ -z "$archiving" ] || { [ -e "$archiving" ] && command -v pgbackrest >/dev/null; } ||
+    archiving=$(grep -o '/etc/holdfast-pgbackrest/[A-Za-z0-9_.-]*\.conf' "$copy/postgresql.auto.conf" | head -n 1 || true)
+    [ -z "$archiving" ] || [ -n "$archive_settings" ] || { [ -e "$archiving" ] && command -v pgbackrest >/dev/null; } ||
         fail "$other archives its WAL: install pgbackrest here, copy $archiving with its owner from there, then run this again"
     echo "listen_addresses = '*'" >>"$copy/postgresql.auto.conf"
     # Once promoted, it would wait for a standby that is gone.

@@ -7,6 +7,7 @@ describe_secret() {
     stat -L -c 'access -m %a -o %U -g %G' "$1"
     if grep -qsF "$1" controller.yaml; then echo 'restart yes'; fi
     if cmp -s "$1" -; then return; fi
+    if grep -qsF /etc/holdfast-pgbackrest/ agent.yaml; then echo 'archives yes'; fi
     echo "digest $(sha256sum <"$1")"
     for other in *."$1"; do if cmp -s "$1" "$other"; then echo "copy $other"; fi; done
 }

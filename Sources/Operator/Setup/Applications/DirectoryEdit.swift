@@ -47,7 +47,10 @@ struct ApplicationFootprint {
         }
         // Only those of `holdfast init`. Their password stays, so that the existing backups can be read.
         let backups: [Tree.Entry] = document.entries("backups").filter { (entry: Tree.Entry) -> Bool in
-            guard entry.value["restic"]?["password_file"]?.text == ClusterBackups.passwordFile else { return false }
+            guard
+                entry.value["restic"]?["password_file"]?.text == ClusterBackups.passwordFile
+                    || entry.value["pgbackrest"]?["config"]?.text?.hasPrefix(PgBackRestConfiguration.directory) == true
+            else { return false }
             let source: String? = entry.value["restore"]?["replaces"]?.text
             return servers.contains { $0.key == source }
         }
@@ -186,7 +189,7 @@ extension StoredBundle {
         cut(from: begin, through: end)
         // The server of the first application has no such section.
         if cut(from: "application=\(footprint.application) version=", through: " set_up_server") {
-            cut(from: "try_agent", through: "try_agent")
+            for command in ["try_agent", "adopt_archiving"] { cut(from: command, through: command) }
             text.replace("\nhas_server=yes\n", with: "\n", maxReplacements: 1)
         }
         for name in footprint.files(unusedBy: document) { remove(file: name) }

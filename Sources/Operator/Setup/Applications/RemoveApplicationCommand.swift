@@ -211,7 +211,11 @@ private struct ApplicationRemoval {
             HostScript.command(["remove_application", "\(!host.removed.isEmpty)"] + fenceArguments),
             Self.deleting(footprint.files(unusedBy: host.document)),
         ]
-        try await remote.run(HostScript.applications.running(host.jobs + commands), on: host.agent.host)
+        // Only the first application has backups from `holdfast init`.
+        let endsArchive: Bool =
+            footprint.prefix.isEmpty && !host.document.text.contains(PgBackRestConfiguration.directory)
+        let first: [String] = host.jobs + (endsArchive ? ["stop_archiving"] : [])
+        try await remote.run(HostScript.applications.running(first + commands), on: host.agent.host)
         guard !host.removed.isEmpty else { return }
         try await remote.wait(for: "the agent on \(host.agent.host): journalctl -u holdfast-agent there says why") {
             () async throws(CommandFailure) in

@@ -139,9 +139,10 @@ struct ArchivingServer: Sendable {
     }
 
     /// Commands that operators set to have `archive_mode` on without an archive.
-    private static let placeholders: Set<String> = ["", ":", "true", "/bin/true", "/usr/bin/true", "exit 0", "cd ."]
+    static let placeholders: Set<String> = ["", ":", "true", "/bin/true", "/usr/bin/true", "exit 0", "cd ."]
 
-    private static let survey: String = """
+    /// Both queries print facts. Bundles run them too.
+    static let survey: String = """
         SELECT format('fact %s %s', name, CASE name WHEN 'archive_command' THEN reset_val ELSE setting END) FROM pg_settings
             WHERE name ~ '^archive_' OR name IN ('wal_level', 'wal_segment_size');
         SELECT format('fact altered_%s %s', name, setting) FROM pg_file_settings
@@ -154,7 +155,7 @@ struct ArchivingServer: Sendable {
         SELECT 'fact replicates yes' WHERE EXISTS (TABLE pg_stat_replication) OR EXISTS (TABLE pg_replication_slots)
         """
 
-    private static let filledUnloggedTable: String = """
+    static let filledUnloggedTable: String = """
         SELECT 'fact table ' || oid::regclass FROM pg_class
             WHERE CASE WHEN relkind = 'r' AND relpersistence = 'u' THEN pg_relation_size(oid) > 0 END LIMIT 1
         """

@@ -69,11 +69,11 @@ struct BackupInitOptions: ParsableArguments {
     var allowLocal: Bool = false
 
     @Flag(
-        help: "With --repository, without a cluster: restart the database once, if point-in-time recovery needs that."
+        help: "With --repository: restart the database once, if point-in-time recovery needs that."
     )
     var restart: Bool = false
 
-    @Flag(help: "With --repository, without a cluster: take dumps, even if point-in-time recovery is possible.")
+    @Flag(help: "With --repository: take dumps, even if point-in-time recovery is possible.")
     var dumps: Bool = false
 
     @Flag(help: "With --repository, without a cluster: stop after the first backup, without a drill or a timer.")
@@ -97,6 +97,10 @@ struct BackupInitOptions: ParsableArguments {
         }
     }
 
+    func requireOneMethod() throws(CommandFailure) {
+        if restart, dumps { throw CommandFailure(.usage, "dumps need no restart; remove --restart or --dumps") }
+    }
+
     func requireUnused() throws(CommandFailure) {
         let options: KeyValuePairs<String, Bool> = [
             "rpo": rpo != nil, "dsn-file": dsnFile != nil, "mysql": namesMySQL, "allow-local": allowLocal,
@@ -115,8 +119,9 @@ extension InitCommand {
             "from": from != nil, "aws": stack.aws != nil, "kubernetes": kubernetes.kubernetes,
             "watch-only": answers.settings.watchOnly, "dsn-file": backups.dsnFile != nil, "mysql": backups.namesMySQL,
             "engine": backups.engine != nil, "engine-setting": !backups.engineSetting.isEmpty,
-            "restart": backups.restart, "dumps": backups.dumps, "backup-only": backups.backupOnly,
+            "backup-only": backups.backupOnly,
         ]
+        try backups.requireOneMethod()
         guard let option = options.first(where: \.value) else { return }
         let remedy: String = "remove one of them; to configure backups yourself, see restore/taking.md in the guide"
         throw CommandFailure(.usage, "in a cluster, --repository does not work with --\(option.key): \(remedy)")
@@ -150,9 +155,7 @@ extension InitCommand {
         if named.count(where: \.self) > 1 {
             throw CommandFailure(.usage, "name one database server, and give each other one a plan of its own")
         }
-        if backups.restart, backups.dumps {
-            throw CommandFailure(.usage, "dumps need no restart; remove --restart or --dumps")
-        }
+        try backups.requireOneMethod()
         if backups.engine == nil, !backups.engineSetting.isEmpty {
             throw CommandFailure(.usage, "--engine-setting needs --engine")
         }

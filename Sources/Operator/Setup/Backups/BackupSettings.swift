@@ -24,6 +24,9 @@ struct BackupSettings: Hashable, Sendable {
     /// Leaves a third of the RPO for taking the backup, and for a retry.
     var every: Duration { .seconds(rpo.components.seconds / 90 * 60) }
 
+    /// How long WAL may wait for its segment to fill. The server would lose so much with its disk.
+    var archivingInterval: Duration { min(rpo / 3, .seconds(300)) }
+
     var schedule: String { isNightly ? "every day at 03:00 UTC" : "every \(every.text)" }
 
     /// The entries of `take`.

@@ -2,6 +2,8 @@ import Client
 import Domain
 
 /// The backups that `holdfast init CLUSTER --repository` adds to the database hosts and to the first plan.
+///
+/// Only the primary's host can tell whether it can archive WAL. So the bundles have both methods, and the plan suits either.
 struct ClusterBackups: Hashable, Sendable {
     let settings: BackupSettings
     /// The contents of ``passwordFile``.
@@ -12,14 +14,19 @@ struct ClusterBackups: Hashable, Sendable {
     private let repositories: [String]
     private let credentials: String?
     private let awsRegion: String?
+    /// `nil` if only dumps are possible or wanted.
+    private var archiving: ClusterArchiving?
+    /// Why they are not possible.
+    private var obstacle: ArchivingObstacle?
 
     /// A bundle makes files with this suffix private. ``HostScript/backups`` knows the name too.
     static let passwordFile: String = "backup-password.key"
-    private static let credentialsFile: String = "backup-s3.key"
+    static let credentialsFile: String = "backup-s3.key"
     private static let name: String = "main"
 
     /// `variables` are those of the operator's shell.
-    init(_ command: InitCommand, _ outline: ApplicationOutline, variables: [String: String]) throws(CommandFailure) {
+    init(_ command: InitCommand, _ cluster: ClusterOutline, variables: [String: String]) throws(CommandFailure) {
+        let outline: ApplicationOutline = cluster.first
         guard let server = outline.postgres else {
             throw CommandFailure(.usage, "in a cluster, --repository backs up PostgreSQL: add --postgres 15/main")
         }
@@ -40,6 +47,12 @@ struct ClusterBackups: Hashable, Sendable {
         (self.server, self.settings, self.repositories, self.credentials) = (
             server, settings, repositories, credentials
         )
+        guard !command.backups.dumps else { return }
+        do throws(ArchivingObstacle) {
+            archiving = try ClusterArchiving(command, cluster, server, repositories, password: password, variables)
+        } catch {
+            obstacle = error
+        }
     }
 
     /// The hook that stops or starts the application's units for a restore.
@@ -81,9 +94,20 @@ extension ClusterBackups {
         return commands
     }
 
-    /// The commands of ``HostScript/backups`` that run before PostgreSQL is changed. Only `prepare-postgres` uses the
-    /// storage, so a standby can be rebuilt while that is down.
+    var functions: [HostScript] { archiving == nil ? [.backups] : [.backups, .clusterArchiving] }
+
+    /// The commands that run just before the agent starts.
+    var finalCommands: [String] { archiving == nil ? [] : ["adopt_archiving"] }
+
+    /// The commands that run before PostgreSQL is changed. Only `prepare-postgres` uses the storage, so a standby can be
+    /// rebuilt while that is down.
     func preparations(isPrimary: Bool) -> [String] {
+        let dumps: [String] = dumpPreparations(isPrimary: isPrimary)
+        guard let archiving else { return dumps }
+        return archiving.preparations(settings) + [#"if [ "$method" = dumps ]; then"#] + dumps + ["fi"]
+    }
+
+    private func dumpPreparations(isPrimary: Bool) -> [String] {
         var commands: [String] = ["need_restic"]
         guard isPrimary else { return commands }
         let variables: [String] = environment.map { "\($0.key)=\($0.value)" }.sorted()
@@ -105,6 +129,15 @@ extension ClusterBackups {
         var lines: [String] = ["restic: \(restic(locations[0]))", "restore: \(FlowYAML.mapping(source))", "take:"]
         lines += settings.take.map { "  \($0)" }
         if let copy = locations.dropFirst().first { lines.append("  copies: [\(restic(copy))]") }
+        if let archiving {
+            // `choose_backups` keeps the lines of one method.
+            let others: [String] = [
+                archiving.entry(isActive: region == outline.active),
+                "restore: \(FlowYAML.mapping(source.filter { $0.key != "database" || archiving.onlyDatabase != nil }))",
+                "take: \(FlowYAML.mapping(adding: settings.takeBesideLog))",
+            ]
+            lines = others.map { "# if pgBackRest: \($0)" } + lines.map { "\($0) # if dumps" }
+        }
         var entries: [AgentEntry] = [AgentEntry("backups", Self.name, lines.map { "\n  \($0)" }.joined())]
         for verb in ["stop", "start"] where !outline.jobs.isEmpty {
             let command: String = FlowYAML.list(["systemctl", verb] + outline.jobs)
@@ -134,8 +167,11 @@ extension ClusterBackups {
 // MARK: The plan
 
 extension ClusterBackups {
-    static let check: String =
-        "  backups: {uses: backup, with: {backup: \(name)}}   # pages, but never blocks a failover\n"
+    var check: String {
+        // The check of an archive waits for the newest WAL, and lists a week of it in each repository.
+        let pace: String = archiving == nil ? "" : ", every: 1m, timeout: 1m"
+        return "  backups: {uses: backup, with: {backup: \(Self.name)}\(pace)}   # pages, but never blocks a failover\n"
+    }
 
     /// The last scenarios of the plan, and its drill.
     func scenarios(of outline: ApplicationOutline) -> String {
@@ -145,7 +181,7 @@ extension ClusterBackups {
         ]
         lines += Self.inStandby("test", "backup.test", with: "backup: \(Self.name)", of: outline)
         lines += [
-            "  # Replaces the database in the active region. The standby replicates the restored data.", "  restore:",
+            "  # Replaces the database in the active region. The standby then gets the restored data.", "  restore:",
             "    inputs:", #"      to: {description: "a time, a backup or latest"}"#, "    runbook:",
         ]
         lines += restoreSteps(of: outline)
@@ -177,7 +213,7 @@ extension ClusterBackups {
         let page: String = FlowYAML.quoted("{{target.endpoints.web}}\(outline.page.path)")
         add("verify", "http.verify", with: "url: \(page)", more: ["timeout: 10s", FirstPlan.startupRetry])
         lines.append(
-            "      # Rebuilds the standby only if it no longer follows, as after the loss of the data directory."
+            "      # Rebuilds the standby if it no longer follows, as after the restore of a base backup."
         )
         let parameter: String = "database: \(FlowYAML.quoted(server.database))"
         return lines
@@ -223,9 +259,19 @@ extension ClusterBackups {
     }
 
     func hints(for outline: ApplicationOutline, in directory: ClusterDirectory) -> [StyledText] {
+        let hosts: String = "\(outline.active.first) and \(outline.standby.first)"
         var lines: [String] = [
-            "Before these steps, install restic 0.14 or newer on \(outline.active.first) and \(outline.standby.first).",
+            "Before these steps, install restic 0.14 or newer on \(hosts).",
             "The database \(database) is backed up once the plan is applied, and then every \(settings.every.text).",
+        ]
+        if let archiving {
+            lines = [
+                "Before these steps, install pgBackRest 2.\(archiving.minimumMinorVersion) or newer on \(hosts).",
+                "The server is backed up once the plan is applied, and then daily. Its WAL lets you restore any second.",
+                "If prepare-postgres cannot set that up, it says why, and dumps \(database) every \(settings.every.text) with restic instead.",
+            ]
+        }
+        lines += [
             "To see the backups: holdfast recovery-points \(outline.application)",
             "Keep copies of these files outside both regions. \(BackupSettings.keepNotice)",
         ]
@@ -235,6 +281,9 @@ extension ClusterBackups {
 
     func warnings(for outline: ApplicationOutline) -> [String] {
         var warnings: [String] = outline.directories.map { "\($0.path) is replicated, but not backed up" }
+        if let obstacle {
+            warnings.append("backups are dumps, without point-in-time recovery, because \(obstacle.text)")
+        }
         if outline.jobs.isEmpty { warnings.append(BackupSettings.noJobWarning) }
         if credentials == nil, repositories.contains(where: { $0.hasPrefix("s3:") }) {
             warnings.append("AWS_ACCESS_KEY_ID is not set, so both database hosts need an instance role for S3")

@@ -14,16 +14,12 @@ struct PgBackRestSetUp: Sendable {
     let isEstablished: Bool
     private var storage: [String: String] = [:]
 
-    /// pgBackRest reads a file here only when it is named, so its other users are not affected.
-    private static let directory: String = "/etc/holdfast-pgbackrest"
-
     /// It has the password and the storage's key.
     var configurationFile: String { Self.configurationFile(of: outline.application) }
 
     var needsRestart: Bool { server.needsRestart }
 
-    /// The server would lose so much with its disk.
-    var archivingInterval: Duration { min(outline.settings.rpo / 3, .seconds(300)) }
+    var archivingInterval: Duration { outline.settings.archivingInterval }
 
     /// The line of the commands file.
     static func entry(of application: ApplicationID) -> String {
@@ -31,7 +27,7 @@ struct PgBackRestSetUp: Sendable {
     }
 
     private static func configurationFile(of application: ApplicationID) -> String {
-        "\(directory)/\(application).conf"
+        PgBackRestConfiguration.file(of: application.rawValue)
     }
 
     private var program: [String] {
@@ -162,20 +158,15 @@ extension PgBackRestSetUp {
             let remedy: String = "repeat the options that created it, or choose another --application"
             throw CommandFailure(.refused, "\(configurationFile) exists with other contents; \(remedy)")
         }
-        var lines: [String] = [
-            identity[0], "[\(outline.application)]", identity[1], "pg1-port=\(server["port"] ?? "")",
-        ]
-        let socket: String? = server["socket"].flatMap { $0.hasPrefix("/") ? $0 : nil }
-        if let socket { lines.append("pg1-socket-path=\(socket)") }
-        lines += ["", "[global]"] + storage.map { "repo1-\($0.key)=\($0.value)" }.sorted()
-        lines += [
-            "repo1-cipher-type=aes-256-cbc", identity[2], "repo1-bundle=y", "repo1-retention-history=30",
-            "compress-type=zst", "log-level-file=off",
-        ]
-        if let socket { lines.append("lock-path=\(socket)/holdfast-pgbackrest") }
-        lines += ["", "[global:backup]", "start-fast=y", "archive-timeout=300", ""]
-        let name: String = "\(outline.application).conf"
-        try await server.call("install_configuration", Self.directory, name, lines.joined(separator: "\n"))
+        let configuration = PgBackRestConfiguration(
+            stanza: outline.application.rawValue,
+            data: server.data,
+            port: server["port"] ?? "",
+            socket: server["socket"].flatMap { $0.hasPrefix("/") ? $0 : nil },
+            repositories: [storage],
+            password: password
+        )
+        try await server.call("install_configuration", configurationFile, "\(identity[0])\n\(configuration.text)")
         return true
     }
 

@@ -18,6 +18,40 @@ struct ArchivingObstacle: Error, Hashable {
     }
 }
 
+/// The configuration file of one stanza, with its encrypted repositories.
+struct PgBackRestConfiguration {
+    let stanza: String
+    let data: String
+    let port: String
+    /// The directory of the server's socket.
+    let socket: String?
+    /// The ``PgBackRestStorage/options`` of each.
+    let repositories: [[String: String]]
+    let password: String
+
+    /// pgBackRest reads a file here only when it is named, so its other users are not affected.
+    static let directory: String = "/etc/holdfast-pgbackrest"
+
+    static func file(of stanza: String) -> String { "\(directory)/\(stanza).conf" }
+
+    var text: String {
+        var lines: [String] = ["[\(stanza)]", "pg1-path=\(data)", "pg1-port=\(port)"]
+        if let socket { lines.append("pg1-socket-path=\(socket)") }
+        lines += ["", "[global]"]
+        let common: [String] = [
+            "cipher-type=aes-256-cbc", "cipher-pass=\(password)", "bundle=y", "retention-history=30",
+        ]
+        for (index, options) in repositories.enumerated() {
+            let own: [String] = options.map { "\($0.key)=\($0.value)" }.sorted()
+            lines += (own + common).map { "repo\(index + 1)-\($0)" }
+        }
+        lines += ["compress-type=zst", "log-level-file=off"]
+        if let socket { lines.append("lock-path=\(socket)/holdfast-pgbackrest") }
+        lines += ["", "[global:backup]", "start-fast=y", "archive-timeout=300", ""]
+        return lines.joined(separator: "\n")
+    }
+}
+
 /// The pgBackRest repository for a restic location. It is a folder in that location, which backups of files may share.
 struct PgBackRestStorage: Hashable {
     /// What decides how the storage is reached.
@@ -30,12 +64,17 @@ struct PgBackRestStorage: Hashable {
         var variables: [String: String]
         /// The S3 key that an earlier `init` has saved.
         var savedKey: String
+        /// The private key of the server's user; `nil` to look in ``home``.
+        var sshKey: String?
     }
 
     /// Without the prefix `repo1-`. Some are secret.
     private(set) var options: [String: String] = [:]
     /// The location, if it is on this host.
     private(set) var directory: String?
+
+    /// The oldest pgBackRest that can use it, as in 2.45.
+    private(set) var minimumMinorVersion: Int = 45
 
     static let folder: String = "pgbackrest"
 
@@ -78,7 +117,8 @@ struct PgBackRestStorage: Hashable {
     private mutating func useS3(_ host: String, bucket: String, isPlain: Bool, _ context: Context)
         throws(ArchivingObstacle)
     {
-        guard !isPlain || context.minorVersion >= 58 else {
+        if isPlain { minimumMinorVersion = 58 }
+        guard context.minorVersion >= minimumMinorVersion else {
             throw ArchivingObstacle("pgBackRest before 2.58 reaches S3 only by HTTPS", remedy: "use s3:https://")
         }
         let isAWS: Bool = host.hasSuffix(".amazonaws.com")
@@ -109,9 +149,12 @@ struct PgBackRestStorage: Hashable {
         let shared: String =
             variables[BackupSettings.credentialsVariable] ?? "\(variables["HOME"] ?? "/root")/.aws/credentials"
         let profile: String = own == nil ? variables["AWS_PROFILE"] ?? "default" : "default"
-        let lines: [String] = (own ?? (try? TextFile.read(shared)) ?? "").split(whereSeparator: \.isNewline).map {
-            $0.filter { !$0.isWhitespace }
-        }
+        return key(in: own ?? (try? TextFile.read(shared)) ?? "", profile: profile)
+    }
+
+    /// The key in the text of an AWS credentials file.
+    static func key(in text: String, profile: String = "default") -> (id: String, secret: String)? {
+        let lines: [String] = text.split(whereSeparator: \.isNewline).map { $0.filter { !$0.isWhitespace } }
         let section: ArraySlice<String> = lines.drop { $0 != "[\(profile)]" }.dropFirst().prefix { !$0.hasPrefix("[") }
         func value(_ name: String) -> String? {
             section.first { $0.hasPrefix("\(name)=") }.map { String($0.dropFirst(name.count + 1)) }
@@ -122,12 +165,13 @@ struct PgBackRestStorage: Hashable {
 
     /// The server's user logs in with its own key, because root's may open much more than the backups.
     private mutating func useSFTP(_ host: Substring, user: Substring?, _ context: Context) throws(ArchivingObstacle) {
-        guard context.minorVersion >= 48 else {
+        minimumMinorVersion = 48
+        guard context.minorVersion >= minimumMinorVersion else {
             let remedy: String = "upgrade it, or \(Self.otherStorage)"
             throw ArchivingObstacle("pgBackRest before 2.48 cannot use SFTP with known hosts", remedy: remedy)
         }
         let keys: [String] = ["ed25519", "ecdsa", "rsa"].map { "\(context.home)/.ssh/id_\($0)" }
-        guard let key = keys.first(where: TextFile.exists) else {
+        guard let key = context.sshKey ?? keys.first(where: TextFile.exists) else {
             let remedy: String = "create \(keys[0]), and log in to \(host) with it once"
             throw ArchivingObstacle("the server's user has no SSH key", remedy: remedy)
         }

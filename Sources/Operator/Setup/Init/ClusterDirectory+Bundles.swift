@@ -142,11 +142,11 @@ extension ClusterDirectory {
                 isPrimary: region == outline.first.active
             )
             if let backups = outline.first.backups {
-                part.functions.append(.backups)
+                part.functions += backups.functions
                 part.preparations += backups.preparations(isPrimary: region == outline.first.active)
             }
             part.preparations.append("set_up_server")
-            part.commands.append("try_agent")
+            part.commands += ["try_agent"] + (outline.first.backups?.finalCommands ?? [])
         }
         part.commands.append(Self.startAgent)
         return part

@@ -148,7 +148,7 @@ struct FirstPlan {
             web, outline.hasFastTimings ? FastTimings.webCheck : "", outline.startup.needsDatabase ? standby : "",
             outline.hasHostCheck ? host : "", outline.hasFastTimings ? FastTimings.hostCheck : "", replication,
         ]
-        return parts.joined() + (outline.backups == nil ? "" : ClusterBackups.check)
+        return parts.joined() + (outline.backups?.check ?? "")
     }
 
     private static func filesID(_ index: Int) -> String { index == 0 ? "files" : "files-\(index + 1)" }

@@ -17,10 +17,10 @@ struct InitCommand: RunnableCommand {
             prints the commands that install the bundles. If you lose your place, holdfast check shows the next one.
 
             With --postgres and --repository, the cluster also takes backups, copies them to the other region, and \
-            tests a restore every week:
+            tests a restore every week. It archives the WAL with pgBackRest where that is possible, and takes dumps otherwise:
 
             holdfast init acme --active east=10.1.0.5 --standby west=10.2.0.5 --witness third=10.3.0.5 --postgres 15/main \
-            --database shop --repository east=sftp:10.1.0.9:shop --repository west=sftp:10.2.0.9:shop
+            --repository east=sftp:10.1.0.9:/srv/shop --repository west=sftp:10.2.0.9:/srv/shop
 
             With --from, it creates a cluster for a plan that you have been running without one. The plan keeps its \
             commands and history, but from then on runs only through the cluster.
@@ -104,7 +104,7 @@ struct InitCommand: RunnableCommand {
     private func createCluster(in environment: CommandEnvironment) async throws(CommandFailure) {
         var outline: ClusterOutline = try await answers.outline(in: environment)
         if !backups.repository.isEmpty {
-            outline.first.backups = try ClusterBackups(self, outline.first, variables: environment.variables)
+            outline.first.backups = try ClusterBackups(self, outline, variables: environment.variables)
         }
         let plan = try FirstPlan(outline.first)
         let directory = ClusterDirectory(path: dir ?? outline.cluster)

@@ -49,6 +49,8 @@ struct SecretFile {
         /// Of its contents; `nil` if it has the new secret already.
         let digest: String?
         let needsRestart: Bool
+        /// Whether it has the old secret, and archives WAL with pgBackRest.
+        let archives: Bool
     }
 
     func rotate(_ job: Maintenance) async throws(CommandFailure) {
@@ -64,13 +66,30 @@ struct SecretFile {
                 "/etc/holdfast/\(name) differs among \(hosts), so it is not one secret: replace it on each host yourself"
             )
         }
+        if name == ClusterBackups.passwordFile, holders.values.contains(where: \.archives) {
+            let remedy: String = "see \"Change the secrets\" in restore/cluster-backups.md of the guide"
+            throw CommandFailure(.refused, "pgBackRest cannot change the password of a repository: \(remedy)")
+        }
+        let options: [String: String] = ClusterArchiving.options(repeating: name, text)
+        if name == ClusterBackups.credentialsFile, options.isEmpty,
+            try job.hosts().contains(where: ClusterArchiving.hasKey)
+        {
+            throw CommandFailure(
+                .usage,
+                "the new file needs aws_access_key_id and aws_secret_access_key under [default]"
+            )
+        }
         for (host, holder) in holders.sorted(by: { $0.key < $1.key }) {
             job.report("replacing \(name) on \(host)")
             try await job.run(script(holder.needsRestart ? "replace_controller_secret" : "replace_secret"), on: host)
+            if let id = options["s3-key"], let secret = options["s3-key-secret"] {
+                try await job.run(HostScript.rotateSecret.calling("replace_storage_key", id, secret), on: host)
+            }
             if holder.needsRestart { try await job.restartController(on: host) }
         }
         for var bundle in try job.directory.bundles() {
             store(in: &bundle, access: holders[bundle.host]?.access)
+            ClusterArchiving.replace(options, in: &bundle)
             try bundle.save()
         }
     }
@@ -83,7 +102,12 @@ struct SecretFile {
                 lines.filter { $0.hasPrefix("\(key) ") }.map { String($0.dropFirst(key.count + 1)) }
             }
             holders[host] = values("access").first.map {
-                Holder(access: $0, digest: values("digest").first, needsRestart: !values("restart").isEmpty)
+                Holder(
+                    access: $0,
+                    digest: values("digest").first,
+                    needsRestart: !values("restart").isEmpty,
+                    archives: !values("archives").isEmpty
+                )
             }
             copies.formUnion(values("copy"))
         }

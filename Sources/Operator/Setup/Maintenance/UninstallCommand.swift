@@ -13,7 +13,7 @@ struct UninstallCommand: RunnableCommand {
         discussion: """
             First remove load balancer health checks of the agents' /active endpoint, which will stop responding. The \
             command connects to the hosts by ssh as root, and refuses to uninstall if that would make a standby \
-            writable. The agents' backups and file replication stop. Packages, Holdfast's journal, DNS records and \
+            writable. The agents' backups, the WAL archiving of holdfast init and file replication stop. Packages, Holdfast's journal, DNS records and \
             PostgreSQL replication stay in place.
 
             If the command fails, fix the problem that it reports and run it again.
@@ -106,7 +106,8 @@ struct UninstallCommand: RunnableCommand {
         }
         for bundle in hosts where bundle.hasAgent {
             job.report("stopping the agent and removing the fences on \(bundle.host)")
-            let commands: [String] = ["disable_agent"] + removal(of: applications, isDry: false) + ["release_jobs"]
+            let commands: [String] =
+                ["disable_agent"] + removal(of: applications, isDry: false) + ["release_jobs", "stop_archiving"]
             try await job.run(HostScript.uninstall.running(commands), on: bundle.host)
         }
     }
@@ -139,7 +140,7 @@ struct UninstallCommand: RunnableCommand {
 
     private static let farewell: String = """
         Holdfast is stopped and disabled, and its fences are removed. Nothing fails over or replicates files any more.
-        Its scheduled backups have stopped too: if you relied on them, set up another backup job now.
+        Its scheduled backups and WAL archiving have stopped too: if you relied on them, set up another backup job now.
         In the active region, enable the services that only hooks or command fences started, so that they start at boot.
         Cron jobs that test /run/holdfast/active would stop at the next reboot: remove that test there.
         Discard your copies of the bundles. You can now remove the packages, the _holdfast TXT records and the DNS key.

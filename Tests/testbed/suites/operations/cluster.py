@@ -2,7 +2,7 @@
 
 import re
 import time
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from pathlib import Path
 
@@ -33,10 +33,12 @@ class ShopCluster(ApplicationCluster):
         self.applications = []
         self.active: Machine = self.home
 
-    def set_up(self, options: str) -> None:
+    def set_up(self, options: str, before: Callable[[], None] = lambda: None) -> None:
+        """`before` runs while the shop serves without a cluster."""
         for host in self.serving:
             self.install_shop(host)
         open_shop(self, is_rpm=False)
+        before()
         self.desk.do(f"{INIT} {options}")
         plan = "/root/acme/shop.yaml"
         self.replace_detection(plan)

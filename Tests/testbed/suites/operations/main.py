@@ -1,7 +1,8 @@
 """Runs the procedures of deploy/guide/operate/maintenance.md on six hosts with systemd, PostgreSQL, etcd and BIND, under write load.
 
   deploy/dev/suite operations                          every scenario but the tutorials, in sequence
-  deploy/dev/suite operations SCENARIO                 one of maintenance, upgrade, changes (addresses and secrets), two-applications, uninstall and backups
+  deploy/dev/suite operations SCENARIO                 one of maintenance, upgrade, changes (addresses and secrets), two-applications, uninstall,
+                                                       backups, standalone-backups and dumps
   deploy/dev/suite operations tutorials                the guide's four tutorials for such hosts; REWRITE=1 captures the output that they show
   deploy/dev/suite operations backups-tutorial         only start/backups.md
   deploy/dev/suite operations --binaries DIRECTORY …   uses prebuilt binaries

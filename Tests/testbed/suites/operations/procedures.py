@@ -15,7 +15,7 @@ from testbed.hosts.systemd import Machine
 from testbed.paths import DEPLOY
 from testbed.services.postgres import DebianServer
 from testbed.suites.applications.cluster import SERVICES, make_image, wait_for
-from testbed.suites.operations import backups, tutorials
+from testbed.suites.operations import backups, dumps, tutorials
 from testbed.suites.operations.cluster import NEXT_VERSION, ShopCluster, guide
 from testbed.suites.packages.cluster import pauses, unnoticed, wait_until_serving
 from testbed.support.answer import DONE, FAILED, REFUSED, expect
@@ -294,6 +294,8 @@ SCENARIOS: dict[str, list[Callable[[ShopCluster], None]]] = {
         three_controllers_guard_the_shop, a_writable_standby_stops_the_uninstallation, a_job_runs_in_the_active_region,
         an_interrupted_uninstallation_refuses_no_write, nothing_comes_back_after_reboots, removing_the_packages_refuses_no_write],
     "backups": backups.CLAIMS,
+    "standalone-backups": backups.FROM_STANDALONE,
+    "dumps": dumps.CLAIMS,
     **tutorials.TUTORIALS,
 }
 
@@ -307,7 +309,7 @@ def main() -> int:
     cluster = ShopCluster(work)
     try:
         # The tutorials have no write load, and a restore discards writes.
-        keeps_writes = sys.argv[4] not in (*tutorials.TUTORIALS, "backups")
+        keeps_writes = sys.argv[4] not in (*tutorials.TUTORIALS, "backups", "standalone-backups", "dumps")
         prove(cluster, SCENARIOS[sys.argv[4]], cluster.expect_one_writer if keeps_writes else lambda: None)
         return 0
     except Failure as failure:

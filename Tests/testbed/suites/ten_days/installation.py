@@ -8,7 +8,7 @@ import yaml  # type: ignore[import-untyped]
 from testbed.clusters.base import side_by_side
 from testbed.clusters.namespace import NamespaceCluster
 from testbed.hosts.namespace import NamespaceHost
-from testbed.paths import DEPLOY
+from testbed.paths import DEPLOY, ROOT
 from testbed.services import restic
 from testbed.suites.applications.products import PASSWORD, Database, Gitea
 from testbed.suites.ten_days.clock import Clock
@@ -19,6 +19,7 @@ from testbed.support.programs import run
 
 GUIDE: Path = DEPLOY / "guide/restore/point-in-time.md"
 PLAN: Path = Path(__file__).with_name("plan.yaml")
+PUSH: str = "/usr/local/bin/holdfast-pgbackrest-push"
 FILES: str = "/home/gitea"
 #: pgBackRest's locks are in /tmp, which comes last because it hides the other disks.
 DISKS: tuple[str, ...] = ("/home", "/usr/local/bin", "/var/spool", "/var/cache", "/var/tmp", "/tmp")
@@ -63,13 +64,14 @@ class Installation:
         host.write("/srv/take-over", "#!/bin/sh -e\nsystemctl restart gitea\n"
                    f"until curl -fs -m 5 -o /dev/null localhost:{self.gitea.port}{self.gitea.page}; do sleep 0.5; done\n", 0o755)
         host.write("/etc/pgbackrest/pgbackrest.conf", from_guide("ini") + "compress-type=lz4\n")
-        host.write("/usr/local/bin/pgbackrest-push", from_guide("sh"), 0o755)
+        host.write(PUSH, (ROOT / "Sources/Operator/CHostScripts/Files/pgbackrest-push.sh").read_text(), 0o755)
         for storage in self.storages:
             storage.set_reachable(True, host)
             repo: str = f"repo{storage.number}"
             host.write(f"/etc/pgbackrest/conf.d/{repo}.conf",
                        f"[global]\n{repo}-path={storage.mount}/pgbackrest\n{repo}-bundle=y\n{repo}-retention-history=30\n")
-        self.servers.set(host, archive_mode="on", archive_command="/usr/local/bin/pgbackrest-push %p", archive_timeout="5s",
+        self.servers.set(host, archive_mode="on", archive_timeout="5s",
+                         archive_command=f"{PUSH} main %p /etc/pgbackrest/pgbackrest.conf /etc/pgbackrest/conf.d/*.conf",
                          wal_retrieve_retry_interval="1s")
 
     def start_holdfast(self) -> None:
