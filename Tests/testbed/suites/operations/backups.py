@@ -150,7 +150,7 @@ def backups_continue_after_the_loss_of_a_region_and_its_repository(cluster: Shop
 
 
 def the_password_cannot_be_rotated(cluster: ShopCluster) -> None:
-    cluster.desk.type("echo new >new && holdfast rotate-secret backup-password.key --from new --reason trial").must_be(REFUSED, "pgBackRest")
+    cluster.desk.type("echo new >password && holdfast rotate-secret backup-password.key --from password --reason trial").must_be(REFUSED, "pgBackRest")
 
 
 def expect_no_archiving(cluster: ShopCluster) -> None:
