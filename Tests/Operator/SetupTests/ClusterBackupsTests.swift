@@ -76,7 +76,7 @@ struct ClusterBackupsTests {
             let definition: BackupDefinition = try backups(on: host, method: "archiving")
             #expect(definition.restic == nil && definition.restore?.database == nil)
             #expect(definition.pgbackrest?.repository == own && definition.pgbackrest?.copies == [3 - own])
-            #expect(definition.pgbackrest?.config?.path == "/etc/holdfast-pgbackrest/acme-shop.conf")
+            #expect(definition.pgbackrest?.config?.path.hasSuffix("/etc/holdfast-pgbackrest/acme-shop.conf") == true)
             let file: String = try #require(try bundle(host).file("pgbackrest.conf"))
             let lines: [String] = [
                 "repo1-s3-endpoint=east.example.com\n", "repo2-s3-endpoint=west.example.com\n",

@@ -211,6 +211,3 @@ CLAIMS: list[Callable[[ShopCluster], None]] = [
     backups_continue_after_the_loss_of_a_region_and_its_repository, the_drill_passes_in_the_standby,
     the_password_cannot_be_rotated, uninstalling_ends_the_archiving, a_new_cluster_starts_from_the_backups,
 ]
-FROM_STANDALONE: list[Callable[[ShopCluster], None]] = [
-    a_standalone_server_becomes_the_primary, the_drill_passes_in_the_standby, removing_the_application_ends_the_archiving,
-]

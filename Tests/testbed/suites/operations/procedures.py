@@ -294,7 +294,9 @@ SCENARIOS: dict[str, list[Callable[[ShopCluster], None]]] = {
         three_controllers_guard_the_shop, a_writable_standby_stops_the_uninstallation, a_job_runs_in_the_active_region,
         an_interrupted_uninstallation_refuses_no_write, nothing_comes_back_after_reboots, removing_the_packages_refuses_no_write],
     "backups": backups.CLAIMS,
-    "standalone-backups": backups.FROM_STANDALONE,
+    "standalone-backups": [
+        backups.a_standalone_server_becomes_the_primary, backups.the_drill_passes_in_the_standby, a_second_application_is_added,
+        all_passwords_are_rotated, backups.removing_the_application_ends_the_archiving],
     "dumps": dumps.CLAIMS,
     **tutorials.TUTORIALS,
 }
