@@ -2,7 +2,7 @@
 
 import re
 import time
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from concurrent.futures import Future, ThreadPoolExecutor
 from contextlib import contextmanager
 from itertools import pairwise
@@ -38,13 +38,14 @@ class UpgradeCluster(ShopCluster):
         #: The journal before the upgrade.
         self.old_records: list[dict[str, Any]] = []
 
-    def set_up(self, options: str) -> None:
+    def set_up(self, options: str, before: Callable[[], None] = lambda: None) -> None:
         """Keeps the timings of `holdfast init`: a longer lease would hide a slow restart."""
         open_shop(self, is_rpm=False)
         for packages in OLD, NEW:
             self.desk.do(f"cd {packages} && dpkg-deb -x holdfast_*.deb unpacked")
         self.old_version, self.new_version = (self.desk.do(f"{cli} --version").strip() for cli in (OLD_CLI, NEW_CLI))
         expect(self.old_version != self.new_version, f"the releases can be told apart, but both are {self.old_version}")
+        before()
         set_up(self, f" {options}")
         self.home.do("holdfast-agent fence install shop --database shop")
         self.wait_until_ready()
