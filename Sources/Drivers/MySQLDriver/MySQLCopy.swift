@@ -69,15 +69,54 @@ struct MySQLCopy: Sendable {
         try await process.start([flavor.server, "--no-defaults"], adding: fixed + options, probe: probe)
     }
 
-    /// Loads a dump of a whole server of that version.
-    func loadServer(_ dump: BackupStream, version: String? = nil) async throws(PortError) {
+    /// Loads a dump of a whole server of that version. `replay` may roll the stopped server forward.
+    func loadServer(
+        _ dump: BackupStream,
+        version: String? = nil,
+        replay: (() async throws(PortError) -> Void)? = nil
+    ) async throws(PortError) {
         // The dump does not say which tables were created without it.
         try await client.rows("SET GLOBAL innodb_strict_mode = OFF")
         // A view on another view needs that view's definer (error 1449). The dump has the accounts before the views.
         try await load(dump, through: ["sed", "0,/\(Self.viewStart)/s//FLUSH PRIVILEGES; &/"])
         try await process.stop()
+        if let replay {
+            // The fingerprints are those of the dump alone.
+            try await start(adding: ["--skip-grant-tables"])
+            do throws(PortError) { try await process.write(Self.surveyFile, try await survey()) } catch {
+                try await process.write(Self.surveyFile, error.message)
+            }
+            try await process.stop()
+            try await replay()
+        }
         try await startWithoutGrants(upgradingFrom: version)
     }
+
+    /// How the loaded dump differs from its fingerprints, what they confirm, and whether they cover any rows.
+    func comparison(ignoring isIgnored: (String) -> Bool) async throws(PortError)
+        -> (findings: [RecoveryFinding], confirmed: Set<String>, coversRows: Bool)
+    {
+        guard var expected = try await process.recordedFingerprints() else { return ([], [], false) }
+        var text: String = try await process.read(Self.surveyFile)
+        if text.isEmpty { text = try await survey() }
+        guard let found = Fingerprints(text: text) else { throw PortError(.rejected, text) }
+        let present: Set<String> = Set(found.entries.map(\.key))
+        expected.entries.removeAll { ContentSurvey.isOfColumn($0) && !present.contains($0.key) }
+        var confirmed: Set<String> = expected.confirmed(by: found)
+        // A column is confirmed only together with its values.
+        for entry in expected.entries where entry.kind == .rows && !confirmed.contains(entry.key) {
+            confirmed.remove("schema \(entry.name)")
+        }
+        return (
+            expected.ignoring(prefix: "", isIgnored).findings(about: found, prefix: "").bounded,
+            confirmed, expected.entries.contains { $0.kind == .rows }
+        )
+    }
+
+    private func survey() async throws(PortError) -> String { try await ContentSurvey.all(on: client).text }
+
+    /// Beside the copy: its fingerprints from before a replay, or why it has none.
+    private static let surveyFile: String = "survey"
 
     /// The passwords of a restored server are unknown. A `version` of another release series is upgraded.
     func startWithoutGrants(upgradingFrom version: String?) async throws(PortError) {
@@ -127,10 +166,12 @@ struct MySQLCopy: Sendable {
     }
 
     /// The columns whose values the load has dropped. In other ENUM columns, the warning is about values that were already
-    /// empty in production.
+    /// empty in production. Fingerprints of rows show such a loss themselves.
     func truncatedColumns(where scope: String) async throws(PortError) -> [String] {
         let names: [String] = try await process.read("truncated").split(separator: "\n").map { SQL.exactly(String($0)) }
-        guard !names.isEmpty else { return [] }
+        guard !names.isEmpty, try await !process.read(PrivateServer.fingerprintsFile).contains("\nrows ") else {
+            return []
+        }
         try await start()
         return try await client.values(
             """
@@ -145,17 +186,28 @@ struct MySQLCopy: Sendable {
 
     private func load(_ dump: BackupStream, through filter: [String], options: [String] = []) async throws(PortError) {
         // MariaDB cannot load a locked table whose default uses a sequence (error 1100). Stored programs stay as they are.
-        let withoutLocks: [String] = ["sed", "/^DELIMITER ;;/,/^DELIMITER ;$/!s/^LOCK TABLES `.*` WRITE;$//"]
+        // The comments with the fingerprints and the position in the binary log become results.
+        let edits: String = #"""
+            /^DELIMITER ;;/,/^DELIMITER ;$/!{s/^LOCK TABLES `.*` WRITE;$//; /^-- [CH]/{
+                s/^\#(ServerDump.mark)([-0-9a-z. ]*)$/SELECT '=', '\#(PrivateServer.fingerprintsFile)', '\1';/
+                s/^-- CHANGE .*_LOG_FILE='([^'\\]*)', [A-Z]*_LOG_POS=([0-9]+);$/SELECT '=', '\#(MySQLHost.positionFile)', '\1', \2;/
+            }}
+            """#
+        let withoutLocks: [String] = ["sed", "-E", edits]
         let filters: [String] = [
             ShellText.line(withoutLocks), Self.withInvalidDates, withTimeZones, ShellText.line(filter),
         ]
         // A dump turns strict mode off, so a value that its column does not accept causes only a warning.
-        let truncations: String = #"awk -F "'" '/^Warning \(Code 1265\)/ && !seen[$2]++ { print "=\t" $2 }'"#
+        let truncations: String =
+            #"awk -F "'" '/^=\t/; /^Warning \(Code 1265\)/ && !seen[$2]++ { print "=\ttruncated\t" $2 }'"#
         let sink: String =
             "\(Self.errors(of: client.line(client.session(options + ["--show-warnings"])))) | \(truncations)"
-        let columns: [[String]] = try await dump.filtered(by: filters)
+        let results: [[String]] = try await dump.filtered(by: filters)
             .tool(into: sink, named: process.place.name, rejection: .rejected).rows()
-        if !columns.isEmpty { try await process.write("truncated", columns.map { $0[0] }.joined(separator: "\n")) }
+        for file in ["truncated", PrivateServer.fingerprintsFile, MySQLHost.positionFile] {
+            let lines: [String] = results.filter { $0[0] == file }.map { $0.dropFirst().joined(separator: "\t") }
+            if !lines.isEmpty { try await process.write(file, lines.joined(separator: "\n")) }
+        }
     }
 
     /// Events and generated columns can name a time zone before the dump has brought its time zone tables. Loading the
@@ -182,7 +234,7 @@ struct MySQLCopy: Sendable {
 
     /// A dump sets its own SQL mode, in which a stored date such as February 31 would become zero.
     static let withInvalidDates: String = ShellText.line([
-        "sed", "-E", #"1,40s/^(..!40101 SET @OLD_SQL_MODE=@@SQL_MODE, SQL_MODE=')/\1ALLOW_INVALID_DATES,/"#,
+        "sed", "-E", #"s/^(..!40101 SET @OLD_SQL_MODE=@@SQL_MODE, SQL_MODE=')/\1ALLOW_INVALID_DATES,/"#,
     ])
 
     private static let viewStart: String = #"^\/\*!50001 CREATE ALGORITHM=[A-Z]* \*\/"#

@@ -39,6 +39,7 @@ package struct MySQLDefinition: DatabaseKind {
 
     package var address: String { socket?.path ?? Self.usualSocket }
     package var subject: String? { database }
+    package var supportsLog: Bool { true }
     package var takesPhysicalBackups: Bool { method == "physical" }
 
     package var control: ServerControl {

@@ -54,6 +54,7 @@ extension MySQLDefinition {
         function fact(key, value) { if (!seen[key, value]++) printf "=\t%s\t%s\n", key, value }
         { bytes += length($0) + 1 }
         /^(INSERT|\()/ { last = ""; next }
+        /^-- (Holdfast fingerprint:|CHANGE MASTER TO) / { next }
         { sub(/\r$/, "") }
         /./ { last = $0 }
         /^-- Host: .* Database: ./ { sub(/.* Database: /, ""); fact("header", $0) }

@@ -93,12 +93,25 @@ struct MySQLHost: DumpedServer {
         return try await production.isReplica()
     }
 
-    func dump(_ save: DumpSaver) async throws(PortError) -> DumpRecord {
+    func dump(_ save: DumpSaver) async throws(PortError) -> DumpRecord { try await dump(save, needsPosition: false) }
+
+    func dump(_ save: DumpSaver, needsPosition: Bool) async throws(PortError) -> DumpRecord {
         try await requirePlainLogin()
-        // In a dump, binary data takes twice its size.
-        let size: Int64 = try await dataSize()
-        let hasSpace: Bool = PortError.reason { try data.siblingSpace.require(size * 2) } == nil
-        return try await production.patient.dump(save, spool: hasSpace ? data.parent : nil, remedy: otherLogin)
+        let result: Result<DumpRecord, PortError>
+        do throws(PortError) {
+            result = .success(
+                try await production.patient.dump(
+                    save,
+                    spool: site.spool,
+                    needsPosition: needsPosition,
+                    remedy: otherLogin
+                )
+            )
+        } catch {
+            result = .failure(error)
+        }
+        try await StepContext.cleanUp { () async throws(PortError) in try await site.spool.remove() }
+        return try result.get()
     }
 
     /// The server's estimate of its tables and indexes, in bytes.
@@ -109,7 +122,12 @@ struct MySQLHost: DumpedServer {
 
     // MARK: The copy
 
-    func load(_ dump: BackupStream) async throws(PortError) -> [String: String] {
+    func load(_ dump: BackupStream) async throws(PortError) -> [String: String] { try await load(dump, replay: nil) }
+
+    /// `replay` is that of ``MySQLCopy/loadServer(_:version:replay:)``.
+    func load(_ dump: BackupStream, replay: (() async throws(PortError) -> Void)?) async throws(PortError)
+        -> [String: String]
+    {
         // A load encrypts with a new key, which production needs after a switch.
         let keyring: [String] = site.isTest ? try await privateKeyring() : []
         let options: [String] = MySQLCopy.options(inheriting: try await variables()) + keyring + site.control.options
@@ -118,7 +136,7 @@ struct MySQLHost: DumpedServer {
             try await restored.loadDatabase(database, from: dump, isCreatedByDump: site.details["creates"] != nil)
             try await DatabaseExchange(host: self, database: database).recordNeeds()
         } else {
-            try await restored.loadServer(dump, version: site.details["version"])
+            try await restored.loadServer(dump, version: site.details["version"], replay: replay)
             try await adoptServerFiles()
         }
         do throws(PortError) { try await verify("SELECT 1") } catch {
@@ -152,9 +170,17 @@ struct MySQLHost: DumpedServer {
         if value.wholeMatch(of: #/NULL|0(\.0*)?/#) != nil { throw site.place.refusal("it returns \(value)") }
     }
 
-    func findings() async throws(PortError) -> [RecoveryFinding] {
-        var findings: [RecoveryFinding] = []
-        if site.details["database"] == nil, !site.isPhysical { findings = try await missingSettings() }
+    func findings(_ request: RestoreRequest, _ context: StepContext) async throws(PortError) -> [RecoveryFinding] {
+        var (findings, confirmed): ([RecoveryFinding], Set<String>) = ([], [])
+        if site.details["database"] == nil, !site.isPhysical {
+            let comparison = try await restored.comparison(ignoring: request.ignores)
+            (findings, confirmed) = (try await missingSettings() + comparison.findings, comparison.confirmed)
+            context.print(
+                comparison.coversRows
+                    ? "compared the copy with the fingerprints of its dump"
+                    : "the dump has no fingerprints of rows, so their values were not compared"
+            )
+        }
         if site.work.appending("no-time-zones").exists {
             let evidence: String = "generated columns that use CONVERT_TZ may be NULL"
             findings.append(
@@ -164,8 +190,9 @@ struct MySQLHost: DumpedServer {
         findings += try await DumpLosses.findings(
             on: restored.client,
             where: switchedTables,
-            ofTablesOnly: site.isPhysical
-        )
+            ofTablesOnly: site.isPhysical,
+            confirmed: confirmed
+        ).bounded
         guard await isUp() else { return findings }
         // The copy substitutes InnoDB for an engine whose plugin it lacks.
         let supported: [String] = try await restored.client.values(

@@ -6,7 +6,7 @@ import FileDriver
 import Host
 import Ports
 
-extension MySQLServer: DumpEngine {
+extension MySQLServer: FingerprintingEngine {
     package static let name: String = "mysql"
     package static let title: String = "MySQL or MariaDB"
     package static let serverPrograms: [String] = ["mariadbd", "mysqld"]
@@ -57,9 +57,13 @@ extension MySQLServer: DumpEngine {
         try await tables(atMost: 5000).reduce(into: [:]) { $0["\($1.database).\($1.name)"] = $1.count }
     }
 
-    package static func load(_ dump: BackupStream, into data: String, settings: [String], in container: Place)
-        async throws(PortError) -> [String: UInt64]
-    {
+    package static func loadAndCompare(
+        _ dump: BackupStream,
+        into data: String,
+        settings: [String],
+        in container: Place,
+        ignoring isIgnored: (String) -> Bool
+    ) async throws(PortError) -> (counts: [String: UInt64], findings: [RecoveryFinding]) {
         let flavor = Flavor(isMariaDB: try await container.missing(["mariadbd"]).isEmpty)
         let copy = MySQLCopy(
             at: container,
@@ -71,8 +75,13 @@ extension MySQLServer: DumpEngine {
         try await copy.create(options: settings, owner: nil)
         try await copy.loadServer(dump)
         let counts: [String: UInt64] = try await copy.client.count()
+        let findings: [RecoveryFinding]
+        do throws(PortError) { findings = try await copy.comparison(ignoring: isIgnored).findings } catch {
+            let evidence: String = "the copy was not compared with its fingerprints: \(error.message)"
+            findings = [RecoveryFinding(.notChecked, container.name, evidence, remedy: "take a new backup")]
+        }
         try await copy.process.stop()
-        return counts
+        return (counts, findings)
     }
 
     // MARK: Dumps
@@ -81,29 +90,32 @@ extension MySQLServer: DumpEngine {
         try await patient.dump(save, adding: flavor.isMariaDB ? ["--flush-privileges"] : [], remedy: "")
     }
 
-    /// `remedy` says where another login goes. A dump that locks tables is first written into `spool`, so that slow storage
-    /// does not prolong the lock.
-    func dump(_ save: DumpSaver, adding extra: [String] = [], spool: Directory? = nil, remedy: String)
-        async throws(PortError) -> DumpRecord
-    {
+    /// `remedy` says where another login goes. The other parameters are those of ``ServerDump``.
+    func dump(
+        _ save: DumpSaver,
+        adding extra: [String] = [],
+        spool: Directory? = nil,
+        needsPosition: Bool = false,
+        remedy: String
+    ) async throws(PortError) -> DumpRecord {
         // Without these, a dump silently omits what the login cannot see.
         try await require(privileges: ["SELECT", "TRIGGER", "EVENT", "SHOW VIEW"], remedy: remedy)
-        let before: Catalog = try await Catalog(of: self)
-        try before.requireWholeTables(at: place)
-        // Only InnoDB has snapshots. Other engines need a lock, which blocks all writes.
-        var options: [String] = ["--all-databases", "--routines", "--events", "--triggers"] + extra
-        options.append(before.hasOnlyInnoDB ? "--single-transaction" : "--lock-all-tables")
-        if flavor.isMariaDB { options.append("--ignore-database=#mysql50#lost+found") }
-        var words: [String] = try await dumper(for: before) + options
-        if !before.hasOnlyInnoDB, let spool {
-            let script: String = #"f=$(mktemp -p "$0") && exec 3>"$f" 4<"$f" && rm "$f" && "$@" >&3 && exec cat <&4"#
-            words = ["sh", "-c", script, spool.path] + words
+        let catalog: Catalog = try await Catalog(of: self)
+        try catalog.requireWholeTables(at: place)
+        let dump = ServerDump(
+            server: self,
+            catalog: catalog,
+            program: try await dumper(for: catalog),
+            options: extra + (flavor.isMariaDB ? ["--ignore-database=#mysql50#lost+found"] : []),
+            spool: spool,
+            needsPosition: needsPosition
+        )
+        let cut: Timestamp? = try await DumpOutput.save(by: save, environment: place.environment) {
+            output async throws(PortError) in try await dump.print(to: output)
         }
-        try await save(place.command(words))
-        if before.hasOnlyInnoDB, let change = before.change(in: try await Catalog(of: self)) {
-            throw place.refusal("\(change); take the backup again")
-        }
-        return DumpRecord(facts: [Self.name: before.version])
+        var facts: [String: String] = [Self.name: catalog.version]
+        facts[ServerSite.snapshotKey] = cut?.description
+        return DumpRecord(facts: facts)
     }
 
     /// The dump program, with the options that every dump needs.
@@ -124,6 +136,8 @@ struct Catalog {
     private(set) var version: String = ""
     private(set) var hasOnlyInnoDB: Bool = true
     private(set) var hasHistory: Bool = false
+    /// The server's estimate of the data.
+    private(set) var bytes: Int64 = 0
     private var rowLimit: String?
     /// By table. `ALTER TABLE` changes it.
     private var creationTimes: [String: String] = [:]
@@ -137,13 +151,14 @@ struct Catalog {
             "SELECT 'id', table_id, name FROM \(server.flavor.dictionary) WHERE name NOT LIKE '%#sql%';"
         let query: String = """
             SELECT 'server', SUBSTRING_INDEX(@@version, '.', 2), NULLIF(@@GLOBAL.sql_select_limit, ~0);
-            SELECT 'table', CONCAT(table_schema, '.', table_name), IF(engine = 'InnoDB', create_time, NULL), engine, table_type
+            SELECT 'table', CONCAT(table_schema, '.', table_name), IF(engine = 'InnoDB', create_time, NULL), engine, table_type, data_length
             FROM information_schema.tables WHERE \(SQL.isOwn()); \(ids ? identities : "")
             """
         for row in try await server.rows(query) where row.count >= 3 {
             if row[0] == "server" { (version, rowLimit) = (row[1], row[2] == "NULL" ? nil : row[2]) }
             if row[0] == "id" { names[row[1]] = row[2] }
-            guard row.count == 5 else { continue }
+            guard row.count == 6 else { continue }
+            bytes &+= Int64(row[5]) ?? 0
             creationTimes[row[1]] = row[2]
             if !["InnoDB", "NULL"].contains(row[3]) { hasOnlyInnoDB = false }
             if row[4] == "SYSTEM VERSIONED" { hasHistory = true }

@@ -18,6 +18,9 @@ package struct MySQLServer: Sendable {
         var zoneConverter: String { isMariaDB ? "mariadb-tzinfo-to-sql" : "mysql_tzinfo_to_sql" }
         var replicas: String { isMariaDB ? "ALL SLAVES" : "REPLICA" }
         var dictionary: String { "information_schema.innodb_\(isMariaDB ? "sys_" : "")tables" }
+        func logStatus(in version: String) -> String {
+            "SHOW \(isMariaDB || version.hasPrefix("8.0") || version.hasPrefix("5.") ? "MASTER" : "BINARY LOG") STATUS"
+        }
         /// Without grant tables, MariaDB does not fill information_schema.events.
         var events: String {
             isMariaDB

@@ -135,8 +135,8 @@ extension BackupDefinition {
         guard restic != nil || files?.restic != nil || pgbackrest != nil else {
             throw PortError(.rejected, "\(key).take works only with restic, files.restic or pgbackrest")
         }
-        if take.logEvery != nil, engine?.takesPhysicalBackups != true {
-            throw PortError(.rejected, "\(key).take.log_every works only with mysql, and its method: physical")
+        if take.logEvery != nil, engine?.supportsLog != true {
+            throw PortError(.rejected, "\(key).take.log_every works only with mysql")
         }
         if take.every != nil, files == nil, compose == nil, engine == nil, restore?.replaces == nil {
             throw PortError(.rejected, "\(key).restore.replaces is missing: name the entry under databases to back up")

@@ -5,8 +5,8 @@ package protocol EngineDefinition: Codable, Sendable {
     /// The key of the section.
     static var key: String { get }
 
-    /// Whether new backups copy the server's files, instead of dumping its data. Only those can be rolled forward.
-    var takesPhysicalBackups: Bool { get }
+    /// Whether its server can have a log that rolls backups forward.
+    var supportsLog: Bool { get }
 
     /// - Parameter key: where agent.yaml defines it.
     /// - Throws: ``PortError/Code/rejected`` naming the setting to correct.
@@ -14,7 +14,7 @@ package protocol EngineDefinition: Codable, Sendable {
 }
 
 extension EngineDefinition {
-    package var takesPhysicalBackups: Bool { false }
+    package var supportsLog: Bool { false }
 }
 
 /// What `holdfast init` learns from a running server of such a database.

@@ -129,9 +129,12 @@ struct MySQLPhysicalTests {
     }
 
     /// Runs the test on a MariaDB with a binary log, whose backups are physical unless another method is given.
-    static func withServer(method: String = "physical", take: String = "", _ test: (RestoreHost) async throws -> Void)
-        async throws
-    {
+    static func withServer(
+        method: String = "physical",
+        archivesLog: Bool = true,
+        take: String = "",
+        _ test: (RestoreHost) async throws -> Void
+    ) async throws {
         try await TestedSource.mariadb.withHost { host in
             let path = host.scratch.path
             try await host.sh(
@@ -140,7 +143,7 @@ struct MySQLPhysicalTests {
                 sed -i 's/--skip-networking/& --log-bin=binlog --binlog-format=ROW/' start; ./start
                 """
             )
-            let schedule = ["every: 1d, allow_local: true", method == "physical" ? "log_every: 1h" : "", take]
+            let schedule = ["every: 1d, allow_local: true", archivesLog ? "log_every: 1h" : "", take]
             try host.configure(
                 """
                 {mysql: \(TestedSource.mysql(in: path).replacing("database:", with: "method: \(method), database:")), \
@@ -153,7 +156,7 @@ struct MySQLPhysicalTests {
     }
 
     /// Waits for a new second to begin, and returns it.
-    private static func nextSecond(on host: RestoreHost) async throws -> String {
+    static func nextSecond(on host: RestoreHost) async throws -> String {
         try await host.sh("now=$(date +%s); while [ $(date +%s) = $now ]; do sleep 0.05; done; date -u +%FT%TZ")
     }
 }
@@ -161,8 +164,9 @@ struct MySQLPhysicalTests {
 extension RestoreHost {
     /// Runs statements in the database `shop` of ``TestedSource/mariadb``.
     @discardableResult
-    func sql(_ statements: String, options: String = "") async throws -> String {
+    func sql(_ statements: String, skippingErrors: Bool = false) async throws -> String {
         try scratch.write("statements.sql", statements)
-        return try await sh("\(TestedSource.client) --default-character-set=utf8mb4 \(options) shop <statements.sql")
+        let client: String = "\(TestedSource.client) --default-character-set=utf8mb4 shop <statements.sql"
+        return try await sh(skippingErrors ? "\(client) --force 2>/dev/null || true" : client)
     }
 }

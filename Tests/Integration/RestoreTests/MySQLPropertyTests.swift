@@ -3,31 +3,69 @@ import TestSupport
 import Testing
 
 /// Generated schemas and values come back exactly from a physical backup and its log. From a dump, they do so too, or
-/// the drill fails.
+/// the drill names the tables that differ.
 struct MySQLPropertyTests {
-    @Test(arguments: [("physical", 1), ("physical", 2), ("dump", 3), ("dump", 4)] as [(String, UInt64)])
-    func restoredDataEqualsTheOriginalOrTheDrillFails(method: String, seed: UInt64) async throws {
-        try await MySQLPhysicalTests.withServer(method: method) { host in
+    @Test(arguments: [1, 2] as [UInt64])
+    func physicalBackupAndLogEqualTheOriginal(seed: UInt64) async throws {
+        try await MySQLPhysicalTests.withServer { host in
+            try await host.sql("INSTALL SONAME 'ha_archive'")
             var generator = try await Generator(on: host, seed: seed)
-            let isPhysical = method == "physical"
             // Not every engine accepts every type and value.
-            let before = generator.tables(prefix: "a", count: isPhysical ? 25 : 2)
-            try await host.sql(before, options: "--force 2>/dev/null || true")
+            try await host.sql(generator.tables(prefix: "a", count: 25), skippingErrors: true)
             try await host.succeed("take --init")
-            if isPhysical {
-                try await host.sql(generator.tables(prefix: "b", count: 15), options: "--force 2>/dev/null || true")
-                try await host.succeed("take --log")
-            }
+            try await host.sql(generator.tables(prefix: "b", count: 15), skippingErrors: true)
+            try await host.succeed("take --log")
             let original = try await contents(on: host)
-            try #require(original.count > (isPhysical ? 10_000 : 500))
-            let drill = await host.attempt("test")
-            guard drill.end == .exited(0) else {
-                #expect(!isPhysical && drill.text.contains("values-altered:"), "\(drill.text)")
-                return
-            }
+            try #require(try await tables(on: host).count > 20)
+            try await host.succeed("test")
             try await host.succeed("restore --copy a")
             try await host.succeed("switch --copy a")
             #expect(try await contents(on: host) == original)
+        }
+    }
+
+    @Test(arguments: [3, 4] as [UInt64])
+    func drillNamesExactlyTheTablesThatADumpChanges(seed: UInt64) async throws {
+        try await MySQLPhysicalTests.withServer(method: "dump", archivesLog: false) { host in
+            var generator = try await Generator(on: host, seed: seed)
+            try await host.sql(generator.tables(prefix: "a", count: 24), skippingErrors: true)
+            // CSV accepts values that it cannot read again, and no dump gets past such a table.
+            let client = "\(TestedSource.client) shop -e"
+            try await host.sh(
+                """
+                for name in $(\(client) 'SHOW TABLES'); do
+                    \(client) "SELECT * FROM $name" >/dev/null || \(client) "DROP TABLE IF EXISTS $name; DROP VIEW IF EXISTS $name"
+                done
+                """
+            )
+            try await host.succeed("take --init")
+            let original = try await tables(on: host)
+            try #require(original.count > 12)
+            let accepting = "--override 'values-altered:shop.*'"
+            let drill = try await host.succeed("test \(accepting)")
+            let named = Set(drill.text.matches(of: #/values-altered:(shop\.\w+)/#).map { String($0.1) })
+            try await host.succeed("restore --copy a \(accepting)")
+            try await host.succeed("switch --copy a")
+            let restored = try await tables(on: host)
+            let changed = Set(original.filter { restored[$0.key] != $0.value }.keys)
+            try #require(!changed.isEmpty && changed.count < original.count)
+            #expect(named == changed, "\(drill.text)")
+        }
+    }
+
+    /// For each table, the checksum of its stored bytes, and the second member of each `ENUM` and `SET`.
+    private func tables(on host: RestoreHost) async throws -> [String: String] {
+        let queries = try await host.sql(
+            """
+            SELECT CONCAT('CHECKSUM TABLE ', table_name, ';') FROM information_schema.tables
+            WHERE table_schema = 'shop' AND table_type = 'BASE TABLE';
+            SELECT CONCAT('BEGIN NOT ATOMIC DECLARE v TYPE OF ', table_name, '.', column_name, '; SET v = 2; SELECT "shop.',
+                table_name, '", HEX(v); END;')
+            FROM information_schema.columns WHERE table_schema = 'shop' AND data_type IN ('enum', 'set') ORDER BY 1
+            """
+        )
+        return try await host.sql("DELIMITER //\n\(queries)//").split(separator: "\n").reduce(into: [:]) {
+            $0[String($1.prefix { $0 != "\t" }), default: ""] += $1
         }
     }
 
@@ -54,7 +92,6 @@ struct MySQLPropertyTests {
                 try await host.sql(query).split(separator: "\n").map(String.init).sorted()
             }
             random = SeededGenerator(seed: seed)
-            try await host.sql("INSTALL SONAME 'ha_archive'")
             // MEMORY is empty after any restart, and the others store nothing of their own.
             engines = try await list(
                 """

@@ -18,10 +18,13 @@ struct MySQLTests {
             try await host.sh("(echo '[mysqldump]'; echo no-data) > login; chmod 600 login")
             await host.fail("take --init", with: "sets no_data")
             try host.configure(settings)
-            try await sql("SET GLOBAL sql_select_limit = 20000; CREATE TABLE prices (net FLOAT)", on: host)
+            try await sql(
+                "SET GLOBAL sql_select_limit = 20000; CREATE TABLE prices (net FLOAT); INSERT prices VALUES (1234567)",
+                on: host
+            )
             await host.fail("take --init", with: "after 20000 rows")
             try await sql("SET GLOBAL sql_select_limit = DEFAULT", on: host)
-            try await sql("CREATE TABLE days (at timestamp, day date AS (date(at)) STORED)", on: host)
+            try await sql("CREATE TABLE days (at timestamp, day date AS (date(at)) VIRTUAL)", on: host)
             try await sql("CREATE TABLE carts (id int) ENGINE = MEMORY", on: host)
             try await sql("SET NAMES utf8mb4; CREATE TABLE moods (icon enum('😎')) CHARSET utf8mb4", on: host)
             let columns = (1...70).map { "c\($0) varchar(40)" }.joined(separator: ", ")
@@ -30,8 +33,8 @@ struct MySQLTests {
             await host.fail("test", with: "values-altered:shop.prices.net")
             let accepting = "--override rows-omitted:shop.carts,values-altered:shop.*"
             let drill = try await host.succeed("test \(accepting)")
-            #expect(drill["summary"]?.contains("shop.carts") == true)
-            for name in ["prices.net", "days.day", "moods.icon"] { #expect(drill.text.contains("shop.\(name)")) }
+            #expect(drill["summary"]?.contains("shop.prices.net") == true)
+            for name in ["carts", "days.day", "moods.icon"] { #expect(drill.text.contains("shop.\(name)")) }
             try await sql("UPDATE kept SET value = 'bad'; CREATE USER late@localhost", on: host)
             await host.fail("restore --copy a", with: "lacks the account late@localhost")
             try await sql("DROP USER late@localhost; DROP EVENT expire", on: host)

@@ -63,6 +63,8 @@ package struct DumpRecord: Sendable {
     package var facts: [String: String]
     /// Whether it shows the data of one moment.
     package var isConsistent: Bool
+    /// To be stored beside it, if its format has no room for them.
+    package var fingerprints: Fingerprints?
 
     package init(facts: [String: String] = [:], isConsistent: Bool = true) {
         (self.facts, self.isConsistent) = (facts, isConsistent)

@@ -81,6 +81,22 @@ package struct DumpOutput: Sendable {
         try await finish()
     }
 
+    /// Prints the output of a program, and returns its last bytes.
+    package func run(_ program: Command, returningLast count: Int) async throws(PortError) -> [UInt8] {
+        let ending: String = #"tail -c \#(count) | od -An -v -tu1 >&8; printf . >&8"#
+        try await send(
+            "\(ShellText.line(program.arguments)) 7<&- 8>&- | { tee >(\(ending)); code=$?; wait $!; exit $code; }\(Self.status)"
+        )
+        var (digits, byte): ([UInt8], UInt8) = ([], 0)
+        while byte != UInt8(ascii: ".") {
+            if read(replies, &byte, 1) == 1 { digits.append(byte) } else { try await wait(for: POLLIN, on: replies) }
+            // The saver has started the shell again.
+            if byte == UInt8(ascii: "c") { throw PortError(.unavailable, "the dump was interrupted") }
+        }
+        try await finish()
+        return String(decoding: digits, as: UTF8.self).split { !$0.isNumber }.compactMap { UInt8($0) }
+    }
+
     /// Starts a program, and returns when it has printed its first byte, which ``release(meanwhile:)`` or ``discard()`` must follow.
     ///
     /// - Returns: `false` if `mayWait`, which is asked several times a second, has refused. Nothing is then printed.
@@ -100,6 +116,49 @@ package struct DumpOutput: Sendable {
             if case .success(false) = isRefused { continue }
             if try await reply() == .begun { try await discard() }
             return try !isRefused.get()
+        }
+    }
+
+    /// Starts a program at a moment of the caller's choice, and holds back its output. ``release(meanwhile:)`` must follow,
+    /// unless this throws.
+    ///
+    /// - Parameters:
+    ///   - words: the program. Its lines on standard error that begin with `-- ` are progress.
+    ///   - place: where it runs. A shell waits there beforehand, because entering a container takes time.
+    ///   - cue: an extended regular expression for one of those lines.
+    ///   - work: may call its argument once, which starts the program, and returns at the cue or when that has ended.
+    /// - Throws: the error of `work`, after the program's output has been dropped.
+    package func begin(
+        _ words: [String],
+        at place: Place,
+        announcing cue: String,
+        _ work: (() async throws(PortError) -> Void) async throws(PortError) -> Void
+    ) async throws(PortError) {
+        let waiting: String = #"echo '-- waiting' >&2; read -r go; [ "$go" = y ] && exec "$@""#
+        let program: String = ShellText.line(place.command(["sh", "-c", waiting, "sh"] + words).arguments)
+        let progress: String = #"""
+            for cue in '^-- waiting' \#(ShellText.word(cue)); do
+                while IFS= read -r line && ! [[ $line =~ $cue ]]; do [[ $line = '-- '* ]] || echo "$line" >&2; done; printf b >&8
+            done; sed '/^-- /d' >&2
+            """#
+        // Each of the two gates reads one byte, whatever becomes of the program.
+        try await send(
+            #"""
+            { { read -r -N 1 -u 7 go; echo "$go"; } | \#(program) 2>&1 >&9 7<&- 8>&- 9>&- | { \#(progress); }; } 9>&1 |
+            { read -r -N 1 first; read -r -N 1 -u 7 go; [ "$go" = y ] && printf %s "$first" && exec cat; }\#(Self.status)
+            """#
+        )
+        _ = try await reply()
+        var isStarted: Bool = false
+        func start(_ verdict: String) async throws(PortError) {
+            isStarted = true
+            try await send(verdict)
+            _ = try await reply()
+        }
+        do throws(PortError) { try await work { () async throws(PortError) in try await start("y") } } catch {
+            if !isStarted { try await start("n") }
+            try await discard()
+            throw error
         }
     }
 

@@ -78,6 +78,8 @@ package struct Fingerprints: Hashable, Sendable {
         entries = lines.compactMap { Entry(fields: $0.fields(separatedBy: " ")) }
     }
 
+    package init?(text: String) { self.init(lines: text.fields(separatedBy: "\n").filter { !$0.isEmpty }) }
+
     /// In ASCII, each of them shorter than ``Host/LineCutter/usualLength``.
     package var lines: [String] { entries.map(\.line).sorted() + ["\(Self.trailer) \(entries.count)"] }
     package var text: String { lines.map { "\($0)\n" }.joined() }
@@ -93,6 +95,11 @@ package struct Fingerprints: Hashable, Sendable {
             let remedy: String = "a dump does not bring it back as it was: change it, or take physical backups"
             return RecoveryFinding(code, name, "in the restored copy, \(name) \(evidence)", remedy: remedy)
         }
+    }
+
+    /// The keys of the entries whose digests were compared with those of a copy, and are equal.
+    package func confirmed(by copy: Fingerprints) -> Set<String> {
+        Set(Set(entries).intersection(copy.entries).map(\.key))
     }
 
     /// Without the objects whose names, after `prefix`, satisfy the test.
@@ -113,4 +120,36 @@ package protocol FingerprintingEngine: DumpEngine {
         in container: Place,
         ignoring isIgnored: (String) -> Bool
     ) async throws(PortError) -> (counts: [String: UInt64], findings: [RecoveryFinding])
+}
+
+extension FingerprintingEngine {
+    package static func load(_ dump: BackupStream, into data: String, settings: [String], in container: Place)
+        async throws(PortError) -> [String: UInt64]
+    {
+        let loaded = try await loadAndCompare(dump, into: data, settings: settings, in: container) { _ in false }
+        if let finding = loaded.findings.first { throw container.refusal(finding.text) }
+        return loaded.counts
+    }
+}
+
+/// An engine whose fingerprints are stored beside its dumps, from ``DumpRecord/fingerprints``.
+package protocol SurveyingEngine: DumpEngine {
+    /// As ``DumpEngine/load(_:into:settings:in:)``. It also returns the fingerprints of the loaded server.
+    static func loadAndSurvey(_ dump: BackupStream, into data: String, settings: [String], in container: Place)
+        async throws(PortError) -> (counts: [String: UInt64], fingerprints: Fingerprints)
+}
+
+extension PrivateServer {
+    /// In ``work``: the fingerprints of the copy's dump. A backup that has them beside its dump uses the same name.
+    package static let fingerprintsFile: String = "fingerprints"
+
+    /// `nil` if the dump has none.
+    package func recordedFingerprints() async throws(PortError) -> Fingerprints? {
+        let text: String = try await read(Self.fingerprintsFile)
+        guard !text.isEmpty else { return nil }
+        guard let found = Fingerprints(text: text) else {
+            throw place.refusal("the fingerprints of the dump cannot be read")
+        }
+        return found
+    }
 }

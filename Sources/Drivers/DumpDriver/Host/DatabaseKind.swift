@@ -25,6 +25,8 @@ package protocol DatabaseKind: EngineDefinition {
     var address: String { get }
     /// The database that decides between several series of dumps.
     var subject: String? { get }
+    /// Whether new backups copy the server's files, instead of dumping its data.
+    var takesPhysicalBackups: Bool { get }
 
     func server(at site: ServerSite) -> any DumpedServer
 
@@ -45,6 +47,7 @@ package protocol DatabaseKind: EngineDefinition {
 }
 
 extension DatabaseKind {
+    package var takesPhysicalBackups: Bool { false }
     package func prepare(_: FoundServer, enablingLog _: Bool) async throws(PortError) -> [String] { [] }
 }
 
@@ -93,7 +96,7 @@ package struct ServerSite: Sendable {
     package let places: DirectorySwitch
     /// The socket and log of the copy's server. Its name is short, because a socket's path is limited to 107 bytes.
     package let work: Directory
-    /// Where a physical backup waits for its upload.
+    /// Where a physical backup, or a part of a dump, waits for its upload.
     package let spool: Directory
     /// Those of the backup, and of its copy.
     package let details: [String: String]

@@ -27,7 +27,12 @@ package struct DumpBackups: BackupDriver {
     ) {
         guard let kind = definition.engine as? any DatabaseKind else { return nil }
         if let repository = definition.ownRepository {
-            let own = OwnDumps(name: name, kind: kind, restic: Restic(repository))
+            let own = OwnDumps(
+                name: name,
+                kind: kind,
+                restic: Restic(repository),
+                archivesLog: definition.take?.logEvery != nil
+            )
             dumps = own
             taker = definition.take.map { ResticTaker($0, named: name, of: own, into: own.restic) }
         } else {
@@ -142,7 +147,7 @@ package struct DumpBackups: BackupDriver {
                 throw PortError.worthless("the copy fails the query \(query): \(error.message)")
             }
         }
-        do throws(PortError) { try await server.findings().forEach(context.report) } catch {
+        do throws(PortError) { try await server.findings(request, context).forEach(context.report) } catch {
             let evidence: String = "the copy was not checked for data that dumps alter or omit: \(error.message)"
             context.report(RecoveryFinding(.notChecked, name.rawValue, evidence, remedy: "correct that"))
         }

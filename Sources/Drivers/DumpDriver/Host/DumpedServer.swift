@@ -38,8 +38,8 @@ package protocol DumpedServer: Sendable {
     /// - Throws: ``PortError/Code/rejected`` if the copy fails this query of a plan.
     func verify(_ query: String) async throws(PortError)
 
-    /// What the dump has not brought back exactly.
-    func findings() async throws(PortError) -> [RecoveryFinding]
+    /// What the dump has not brought back exactly. Fingerprints are not compared for what the request ignores.
+    func findings(_ request: RestoreRequest, _ context: StepContext) async throws(PortError) -> [RecoveryFinding]
 
     /// Evidence that the load has lost data.
     func lostValues() async throws(PortError) -> [String]

@@ -20,6 +20,7 @@ struct OwnDumps: Dumps, ResticSource {
     let name: BackupName
     let kind: any DatabaseKind
     let restic: Restic
+    let archivesLog: Bool
 
     var origin: String { "\(kind.control.data) at \(kind.address)" }
 
@@ -38,7 +39,8 @@ struct OwnDumps: Dumps, ResticSource {
             else { continue }
             facts.estimateSpace(forDumpOf: facts.point.bytes ?? 0)
             facts.details = details
-            PhysicalBackup(backup)?.describe(&facts, in: log)
+            PhysicalBackup(backup)?.describe(&facts)
+            FollowingLog(backup)?.describe(&facts, in: log)
             listing.backups.append(facts)
         }
         if let newest = listing.backups.last?.point, newest.until != nil {
@@ -60,11 +62,25 @@ struct OwnDumps: Dumps, ResticSource {
         guard let found = all.first(where: { $0.name == request.backup.name }) else {
             throw PortError(.rejected, "\(request.backup.name) is no longer in \(restic); choose another backup")
         }
-        guard let files = PhysicalBackup(found), let server = server as? any PhysicalServer else {
-            return try await server.load(BackupStream(file, of: found, in: restic))
+        if let files = PhysicalBackup(found), let server = server as? any PhysicalServer {
+            try await files.restore(request, from: restic, to: server, context)
+            return [:]
         }
-        try await files.restore(request, from: restic, to: server, context)
-        return [:]
+        let dump = try BackupStream(file, of: found, in: restic)
+        let log: [String] =
+            try await FollowingLog(found)?.fetch(request, from: restic, into: server.site.work).get() ?? []
+        if !log.isEmpty, let server = server as? any PhysicalServer {
+            return try await server.load(dump, replaying: log, until: request.replayEnd, context)
+        }
+        let details: [String: String] = try await server.load(dump)
+        // Fingerprints that cannot be read are a finding, and leave the copy usable.
+        if let stream = try? BackupStream(PrivateServer.fingerprintsFile, of: found, in: restic) {
+            let path: String = ShellText.word("\(server.copy.work)/\(PrivateServer.fingerprintsFile)")
+            if (try? await stream.run("umask 077; cat >\(path)", named: "restic")) == nil {
+                try await server.copy.write(PrivateServer.fingerprintsFile, "unreadable")
+            }
+        }
+        return details
     }
 
     func rotateLog() async throws(PortError) -> [LogFile] {
@@ -85,10 +101,26 @@ struct OwnDumps: Dumps, ResticSource {
             return PhysicalBackup.content(of: server)
         }
         return ResticContent { (writer, _) async throws(PortError) in
-            try await server.dump { program async throws(PortError) in
+            func save(_ program: Command) async throws(PortError) {
                 try await writer.save(.output(of: program, named: file))
-            }.facts
+            }
+            guard archivesLog, let server = server as? any PhysicalServer, let start = try await server.openLogFile()
+            else { return try await facts(of: server.dump(save), savingFingerprintsBy: writer) }
+            var record: DumpRecord = try await server.dump(save, needsPosition: true)
+            if record.facts[ServerSite.snapshotKey] != nil { record.facts[ArchivedLog.startKey] = start }
+            return try await facts(of: record, savingFingerprintsBy: writer)
         }
+    }
+
+    private func facts(of record: DumpRecord, savingFingerprintsBy writer: ResticWriter) async throws(PortError)
+        -> [String: String]
+    {
+        guard let text = record.fingerprints?.text else { return record.facts }
+        let save: DumpSaver = { program async throws(PortError) in
+            try await writer.save(.output(of: program, named: PrivateServer.fingerprintsFile), isData: false)
+        }
+        try await DumpOutput.save(by: save) { output async throws(PortError) in try await output.print(text) }
+        return record.facts
     }
 
     private var file: String { "server.\(type(of: kind).engine.dumpSuffix)" }

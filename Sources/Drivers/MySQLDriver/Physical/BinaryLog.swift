@@ -67,8 +67,8 @@ struct BinaryLog {
         if let name = ["encrypt_binlog", "binlog_encryption"].first(where: { variables[$0] == "ON" }) {
             return "its binary log is encrypted; turn \(name) off"
         }
-        let isCurrent: Bool = !server.flavor.isMariaDB && variables["version"]?.hasPrefix("8.0") == false
-        let status: [String] = try await server.rows("SHOW \(isCurrent ? "BINARY LOG" : "MASTER") STATUS").first ?? []
+        let status: [String] =
+            try await server.rows(server.flavor.logStatus(in: variables["version"] ?? "")).first ?? []
         return status.dropFirst(2).prefix(2).allSatisfy(\.isEmpty)
             ? nil : "its binary log omits databases; remove binlog_do_db and binlog_ignore_db"
     }

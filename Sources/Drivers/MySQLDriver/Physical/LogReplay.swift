@@ -19,13 +19,13 @@ struct LogReplay {
     private static let account: String = "holdfast_replay"
 
     /// Starts the copy's server with its grant tables, applies the files, and stops it.
-    func run(_ files: [String], until end: Timestamp?) async throws(PortError) {
+    func run(_ files: [String], until end: Timestamp?, adding extra: [String] = []) async throws(PortError) {
         // The password satisfies any policy. Only root and the server's user can reach the socket.
         let password: String = "Aa1-\(UInt64.random(in: 1 << 63 ... .max))"
         let login: [String] = ["--no-defaults", "--user=\(Self.account)", "--password=\(password)"]
         let server = MySQLServer(place: copy.client.place, flavor: flavor, login: login + .socket(copy.socket))
         try await stage(files, password: password)
-        try await copy.start(adding: options)
+        try await copy.start(adding: options + extra)
         let (first, offset): (String, Int) = try await position(on: server)
         let staged: [String] = files.map(\.lastPathPart).drop { $0 != first }.map {
             "\(copy.process.runDirectory)/\($0)"
@@ -78,11 +78,11 @@ struct LogReplay {
 
     /// Where the backup ends.
     private func position(on server: MySQLServer) async throws(PortError) -> (file: String, offset: Int) {
-        let fields: [String] =
-            flavor.isMariaDB
-            ? try await copy.process.read(MySQLHost.positionFile).fields(separatedBy: "\t")
-            : try await server.rows("SELECT binlog_file, binlog_position FROM performance_schema.clone_status").first
-                ?? []
+        var fields: [String] = try await copy.process.read(MySQLHost.positionFile).fields(separatedBy: "\t")
+        if fields.count < 2, !flavor.isMariaDB {
+            let query: String = "SELECT binlog_file, binlog_position FROM performance_schema.clone_status"
+            fields = try await server.rows(query).first ?? []
+        }
         guard fields.count >= 2, let offset = Int(fields[1]) else {
             throw PortError(.rejected, "the backup has no position in the binary log; restore it by its name")
         }

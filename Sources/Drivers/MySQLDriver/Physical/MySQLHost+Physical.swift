@@ -1,3 +1,4 @@
+import BackupStorage
 import Domain
 import Driver
 import DumpDriver
@@ -9,7 +10,7 @@ import Ports
 extension MySQLHost: PhysicalServer {
     /// In a backup: the options that a server needs on its files, one a line.
     private static let optionsFile: String = "holdfast-options"
-    /// Beside a copy of MariaDB: the file and offset in the binary log at which the backup ends.
+    /// Beside a copy, unless it is a clone: the file and offset in the binary log at which the backup ends.
     static let positionFile: String = "position"
 
     func openLogFile() async throws(PortError) -> String? { try await BinaryLog(of: production).openFile() }
@@ -139,6 +140,17 @@ extension MySQLHost: PhysicalServer {
         if !log.isEmpty { try await LogReplay(copy: restored, owner: owner, context: context).run(log, until: end) }
         try await restored.startWithoutGrants(upgradingFrom: site.details["version"])
         try await adoptServerFiles()
+    }
+
+    func load(_ dump: BackupStream, replaying log: [String], until end: Timestamp?, _ context: StepContext)
+        async throws(PortError) -> [String: String]
+    {
+        // A loaded server has no GTID mode of its own. This one accepts transactions with and without an ID.
+        let options: [String] = flavor.isMariaDB ? [] : ["--gtid-mode=OFF_PERMISSIVE"]
+        return try await load(dump) { () async throws(PortError) in
+            try await LogReplay(copy: restored, owner: site.control.owner, context: context)
+                .run(log, until: end, adding: options)
+        }
     }
 
     func damagedTables() async throws(PortError) -> [RecoveryFinding] {

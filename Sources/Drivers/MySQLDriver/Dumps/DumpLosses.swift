@@ -1,7 +1,9 @@
+import Cryptography
 import Domain
 import Ports
 
-/// What a dump does not restore exactly. On a host these are findings; in a container they are reasons for a cold copy.
+/// What a dump may not restore exactly. On a host these are findings, unless fingerprints clear them. In a container they
+/// are reasons for a cold copy, which is exact whatever the values.
 enum DumpLosses {
     private struct Loss {
         let code: RecoveryFinding.Code
@@ -11,16 +13,23 @@ enum DumpLosses {
         let evidence: @Sendable (String) -> String
     }
 
-    /// `scope` is a condition on `table_schema`.
-    static func findings(on server: MySQLServer, where scope: String, ofTablesOnly: Bool = false)
-        async throws(PortError) -> [RecoveryFinding]
-    {
+    /// `scope` is a condition on `table_schema`. A column is cleared if fingerprints have `confirmed` it and its table's rows.
+    static func findings(
+        on server: MySQLServer,
+        where scope: String,
+        ofTablesOnly: Bool = false,
+        confirmed: Set<String> = []
+    ) async throws(PortError) -> [RecoveryFinding] {
         let queries: [String] = all.enumerated().filter { !ofTablesOnly || $0.element.code == .rowsOmitted }.map {
-            "SELECT DISTINCT \($0), \($1.query) AND \(scope) ORDER BY 2 LIMIT 1000;"
+            "SELECT DISTINCT \($0), CONCAT(table_schema, '.', table_name), \($1.query) AND \(scope) ORDER BY 3;"
         }
         return try await server.rows(queries.joined(separator: "\n")).compactMap { row in
-            guard row.count == 2, let index = Int(row[0]), all.indices.contains(index) else { return nil }
-            return RecoveryFinding(all[index].code, row[1], all[index].evidence(row[1]), remedy: all[index].remedy)
+            guard row.count == 3, let index = Int(row[0]), all.indices.contains(index) else { return nil }
+            let (table, column): (String, String) = (Hex.encode(Array(row[1].utf8)), Hex.encode(Array(row[2].utf8)))
+            if all[index].code == .valuesAltered, confirmed.isSuperset(of: ["rows \(table)", "schema \(column)"]) {
+                return nil
+            }
+            return RecoveryFinding(all[index].code, row[2], all[index].evidence(row[2]), remedy: all[index].remedy)
         }
     }
 
@@ -45,7 +54,7 @@ enum DumpLosses {
         // The server prints a FLOAT without a declared scale with six significant digits, but stores about seven.
         Loss(
             code: .valuesAltered,
-            query: "\(columns) WHERE data_type = 'float' AND numeric_scale IS NULL",
+            query: "\(columns) WHERE data_type = 'float' AND numeric_scale IS NULL AND extra NOT LIKE '%VIRTUAL%'",
             remedy: "DOUBLE is exact"
         ) {
             "dumps round the FLOAT column \($0) to six digits"
