@@ -117,7 +117,7 @@ struct MongoDBHost: DumpedServer {
         if !isFound { throw site.place.refusal("no document matches") }
     }
 
-    func findings() async throws(PortError) -> [RecoveryFinding] {
+    func findings(_ request: RestoreRequest, _ context: StepContext) async throws(PortError) -> [RecoveryFinding] {
         let server: MongoDBServer.Description? = try? await runningServer()
         var lost: [String] = server?.parameters ?? []
         if let wanted = details(updatedBy: server)["compatibility"],
@@ -125,7 +125,7 @@ struct MongoDBHost: DumpedServer {
         {
             lost.append("featureCompatibilityVersion")
         }
-        return inconsistency
+        return try await differences(request, context) + inconsistency
             + lost.map {
                 RecoveryFinding(
                     .settingDiffers,
@@ -134,6 +134,22 @@ struct MongoDBHost: DumpedServer {
                     remedy: "set it again after a switch"
                 )
             }
+    }
+
+    private func differences(_ request: RestoreRequest, _ context: StepContext) async throws(PortError)
+        -> [RecoveryFinding]
+    {
+        guard let expected = try await copy.recordedFingerprints() else { return [] }
+        let found: Fingerprints = try await restored.client.fingerprints()
+        let (all, compared): (Int, Int) = (
+            found.entries.count { $0.kind == .rows }, expected.entries.count { $0.kind == .rows }
+        )
+        context.print("compared the documents of \(compared) of \(all) collections with the fingerprints of the dump")
+        return expected.ignoring(prefix: "", request.ignores).findings(about: found, prefix: "").bounded.map {
+            var finding: RecoveryFinding = $0
+            finding.remedy = "a dump does not bring it back as it was: change it, or install newer database tools"
+            return finding
+        }
     }
 
     private var inconsistency: [RecoveryFinding] {

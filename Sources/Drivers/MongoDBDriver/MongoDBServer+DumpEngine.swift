@@ -6,7 +6,7 @@ import FileDriver
 import Host
 import Ports
 
-extension MongoDBServer: DumpEngine {
+extension MongoDBServer: SurveyingEngine {
     package static let name: String = "mongodb"
     package static let title: String = "MongoDB"
     package static let serverPrograms: [String] = ["mongod"]
@@ -60,8 +60,10 @@ extension MongoDBServer: DumpEngine {
             throw place.refusal("a dump would not bring this server back, because \(obstacle)")
         }
         let (before, defined): ([String: UInt64], [String: Set<String>]) = (try await writes(), try await definitions())
+        let described: [Fingerprints.Entry] = try await schema()
+        let documents: [Fingerprints.Entry]
         do throws(PortError) {
-            try await save(tool("mongodump", ["--archive"] + (server.isReplicated ? ["--oplog"] : [])))
+            documents = try await dump(save, withOplog: server.isReplicated)
         } catch {
             guard error.message.contains("Failed: ") else { throw error }
             let remedy: String =
@@ -76,7 +78,27 @@ extension MongoDBServer: DumpEngine {
         var facts: [String: String] = MongoDBHost.details(of: server)
         facts[Self.name] = server.version
         facts["moment"] = (server.isReplicated ? DumpMoment.oplog : isConsistent ? .idle : .busy).rawValue
-        return DumpRecord(facts: facts, isConsistent: isConsistent)
+        var record = DumpRecord(facts: facts, isConsistent: isConsistent)
+        // No snapshot covers definitions.
+        let stable: Set<Fingerprints.Entry> = Set(described).intersection(try await schema())
+        let names: Set<String> = Set(stable.map(\.name))
+        record.fingerprints = Fingerprints(stable + documents.filter { isConsistent && names.contains($0.name) })
+        return record
+    }
+
+    /// Returns the fingerprints of documents: those at the end of the oplog, or else those read during the dump.
+    private func dump(_ save: DumpSaver, withOplog: Bool) async throws(PortError) -> [Fingerprints.Entry] {
+        guard withOplog else {
+            async let documents: [Fingerprints.Entry]? = try? documents(at: .idle)
+            try await save(tool("mongodump", ["--archive"]))
+            return await documents ?? []
+        }
+        let program: Command = tool("mongodump", ["--archive", "--oplog"])
+        // The server keeps a snapshot for only five minutes, so this does not wait for the saver.
+        return try await DumpOutput.save(by: save, environment: place.environment) { output async throws(PortError) in
+            guard let end = Self.endOfOplog(in: try await output.run(program, returningLast: 1024)) else { return [] }
+            return (try? await documents(at: end)) ?? []
+        }
     }
 
     package func count() async throws(PortError) -> [String: UInt64] {
@@ -86,11 +108,28 @@ extension MongoDBServer: DumpEngine {
     package static func load(_ dump: BackupStream, into data: String, settings: [String], in container: Place)
         async throws(PortError) -> [String: UInt64]
     {
+        try await load(dump, into: data, settings: settings, in: container, surveying: false).counts
+    }
+
+    package static func loadAndSurvey(_ dump: BackupStream, into data: String, settings: [String], in container: Place)
+        async throws(PortError) -> (counts: [String: UInt64], fingerprints: Fingerprints)
+    {
+        try await load(dump, into: data, settings: settings, in: container, surveying: true)
+    }
+
+    private static func load(
+        _ dump: BackupStream,
+        into data: String,
+        settings: [String],
+        in container: Place,
+        surveying: Bool
+    ) async throws(PortError) -> (counts: [String: UInt64], fingerprints: Fingerprints) {
         let copy = MongoDBCopy(at: container, data: data, work: "\(container.scratch)/holdfast", owner: nil)
         try await copy.load(dump, options: settings, moment: .idle)
         let counts: [String: UInt64] = try await copy.client.count()
+        let fingerprints: Fingerprints = surveying ? try await copy.client.fingerprints() : Fingerprints()
         try await copy.process.stop()
-        return counts
+        return (counts, fingerprints)
     }
 
     func description() async throws(PortError) -> Description {
@@ -102,9 +141,7 @@ extension MongoDBServer: DumpEngine {
 
     /// The options and the indexes of each collection. One that is dropped meanwhile is left out.
     private func definitions() async throws(PortError) -> [String: Set<String>] {
-        var server: MongoDBServer = self
-        server.place = place.patient
-        return try await server.ask(
+        try await patient.ask(
             """
             const all = {};
             for (const name of ownDatabases()) {

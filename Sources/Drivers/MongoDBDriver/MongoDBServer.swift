@@ -54,6 +54,13 @@ package struct MongoDBServer: Sendable {
         (self.place, uri) = (place, "mongodb://\(host)/?directConnection=true\(options.map { "&\($0)" } ?? "")")
     }
 
+    /// For work whose duration grows with the data.
+    var patient: MongoDBServer {
+        var server: MongoDBServer = self
+        server.place = place.patient
+        return server
+    }
+
     /// The first program that its place lacks.
     func missingProgram() async throws(PortError) -> String? {
         let missing: [String] = try await place.missing(["mongod", "mongodump", "mongorestore", "mongosh", "mongo"])

@@ -134,6 +134,46 @@ struct MongoDBTests {
         }
     }
 
+    /// On a replica set, the dump and its fingerprints are taken while documents change.
+    @Test(arguments: [false, true]) func fingerprintsShowWhatALoadChanges(isReplicated: Bool) async throws {
+        try await withTakingHost { host in
+            if isReplicated { try await replicate(host, options: "") }
+            try await js(
+                """
+                shop.items.insertMany([{n: 1, tags: ["a"]}, {n: NumberLong(2)}]); shop.items.createIndex({n: 1}, {unique: true});
+                shop.createCollection("ring", {capped: true, size: 4096}); shop.ring.insertOne({})
+                """,
+                on: host
+            )
+            let writer: String = TestedMongoDB.run(
+                #"while (!shop.done.findOne()) { shop.busy.insertOne({}); shop.busy.updateOne({}, {$inc: {n: 1}}); sleep(1); }"#
+            )
+            if isReplicated {
+                try await js("shop.busy.insertOne({})", on: host)
+                try await host.sh("setsid \(try host.scratch.script("writer", writer)) >/dev/null 2>&1 &")
+            }
+            try await host.succeed("take --init")
+            try await js("shop.done.insertOne({})", on: host)
+            try await host.sh("./stop")
+            let count: Int = isReplicated ? 4 : 3
+            #expect(try await host.succeed("test").text.contains("documents of \(count) of \(count) collections"))
+
+            let change: String = TestedMongoDB.run(
+                #"shop.kept.updateOne({}, {$set: {value: "x"}}); shop.items.dropIndexes(); shop.shown.drop()"#,
+                at: #""${1#--uri=}""#
+            )
+            try await host.sh("mkdir bin")
+            _ = try host.scratch.script(
+                "bin/mongorestore",
+                "\(TestedMongoDB.programs)/mongorestore \"$@\" && \(change)"
+            )
+            let drill = await host.attempt("test", ["PATH": "\(host.scratch.path)/bin:\(RestoreHost.path)"])
+            for name in ["values-altered:shop.kept", "values-altered:shop.items", "data-missing:shop.shown"] {
+                #expect(drill.end != .exited(0) && drill.text.contains(name), "\(drill.text)")
+            }
+        }
+    }
+
     @Test func archiveOfAnotherJobIsProvenOnlyByItsOplog() async throws {
         try await TestedSource.mongodb.withHost { given in
             var host: RestoreHost = given

@@ -45,6 +45,8 @@ struct Dump: Codable, Sendable {
     let owner: String
     /// What a new server must be initialised with.
     let settings: [String]
+    /// As text, if the dump does not carry them itself.
+    var fingerprints: String?
 
     var fileName: String { "\(service).\(engine.type.dumpSuffix)" }
 
@@ -87,6 +89,16 @@ struct Dump: Codable, Sendable {
                     in: place,
                     ignoring: isIgnored
                 )
+            } else if let type = engine.type as? any SurveyingEngine.Type,
+                let expected = fingerprints.flatMap({ Fingerprints(text: $0) })
+            {
+                let (counts, found) = try await type.loadAndSurvey(
+                    dump,
+                    into: "/holdfast",
+                    settings: settings,
+                    in: place
+                )
+                loaded = (counts, expected.ignoring(prefix: "", isIgnored).findings(about: found, prefix: ""))
             } else {
                 loaded = (try await engine.type.load(dump, into: "/holdfast", settings: settings, in: place), [])
             }

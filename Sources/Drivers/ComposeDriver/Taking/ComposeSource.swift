@@ -145,7 +145,7 @@ struct ComposeSource: ResticSource {
 
     private func save(_ found: Discovery, to writer: ResticWriter) async throws(PortError) -> Manifest {
         var manifest: Manifest = found.manifest
-        for dump in manifest.dumps {
+        for (index, dump) in manifest.dumps.enumerated() {
             let server: any DumpEngine = try await dump.engine.server(in: found.container(of: dump), site.docker)
             let record: DumpRecord = try await server.dump { program async throws(PortError) in
                 try await writer.save(.output(of: program, named: dump.fileName))
@@ -157,6 +157,7 @@ struct ComposeSource: ResticSource {
                     "\(dump.service) took writes during its dump, which has no snapshot; \(remedy)"
                 )
             }
+            manifest.dumps[index].fingerprints = record.fingerprints?.text
         }
         for (index, snapshot) in manifest.snapshots.enumerated() {
             manifest.snapshots[index].bytes = try await writer.save(part(snapshot, of: found.manifest))
