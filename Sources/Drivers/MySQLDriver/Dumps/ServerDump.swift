@@ -246,7 +246,8 @@ struct ServerDump: Sendable {
             SELECT 1 FROM information_schema.processlist
             WHERE state = 'Waiting for table metadata lock' AND time > 0 AND info LIKE 'SELECT /*!40001 SQL_NO_CACHE%'
             """
-        while (try? await Task.sleep(for: .milliseconds(500))) != nil {
+        while !Task.isCancelled {
+            await DedicatedThread.pause(.milliseconds(250))
             if (try? await server.rows(query))?.isEmpty == false { _ = try? await server.rows("KILL \(holder)") }
         }
     }
