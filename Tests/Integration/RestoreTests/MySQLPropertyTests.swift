@@ -43,7 +43,7 @@ struct MySQLPropertyTests {
             try #require(original.count > 12)
             let accepting = "--override 'values-altered:shop.*'"
             let drill = try await host.succeed("test \(accepting)")
-            let named = Set(drill.text.matches(of: #/values-altered:(shop\.\w+)/#).map { String($0.1) })
+            let named = Set(drill.text.matches(of: #/values-altered:(shop\.\w+)[.:]/#).map { String($0.1) })
             try await host.succeed("restore --copy a \(accepting)")
             try await host.succeed("switch --copy a")
             let restored = try await tables(on: host)
