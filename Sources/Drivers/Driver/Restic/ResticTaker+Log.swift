@@ -10,7 +10,10 @@ extension ResticTaker {
     package func archiveLog(as author: BackupAuthor, _ context: StepContext, confirm: Confirmation)
         async throws(PortError) -> Bool
     {
-        let stored: (backups: [ResticBackup], log: [ResticBackup]) = try await own.backupsAndLog(of: name, within: Self.listingLimit)
+        let stored: (backups: [ResticBackup], log: [ResticBackup]) = try await own.backupsAndLog(
+            of: name,
+            within: Self.listingLimit
+        )
         // The backup before the newest must reach it, so that no second between them is missing. One that a fast clock
         // has dated ahead is not the newest.
         let now: Timestamp = SystemTime().wall

@@ -4,6 +4,7 @@ import Domain
 import Driver
 import Host
 import Ports
+import Synchronization
 
 /// Where the backups of a set come from.
 protocol Dumps: Sendable {
@@ -17,10 +18,18 @@ protocol Dumps: Sendable {
 
 /// Backups of the whole server, which Holdfast takes into restic. A set may have both dumps and physical backups.
 struct OwnDumps: Dumps, ResticSource {
+    private typealias Stored = (backups: [ResticBackup], log: [ResticBackup])
+
+    /// What the last listing has found. A restore uses the same backups and log as its selection.
+    private final class Memory: Sendable {
+        let stored: Mutex<Stored?> = Mutex(nil)
+    }
+
     let name: BackupName
     let kind: any DatabaseKind
     let restic: Restic
     let archivesLog: Bool
+    private let memory = Memory()
 
     var origin: String { "\(kind.control.data) at \(kind.address)" }
 
@@ -28,12 +37,10 @@ struct OwnDumps: Dumps, ResticSource {
 
     func list(_ request: ListingRequest) async throws(PortError) -> BackupListing {
         var listing = BackupListing([])
-        let deadline: Instant = SystemTime().instant + request.limit
-        let backups: [ResticBackup] = try await restic.backups(of: name, within: request.limit)
-        let hasLog: Bool = backups.contains { $0[ArchivedLog.startKey] != nil }
-        let rest: Duration = max(deadline - SystemTime().instant, .zero)
-        let log = ArchivedLog(hasLog ? try await restic.backups(of: name.log, within: rest) : [])
-        for backup in backups {
+        let stored: Stored = try await restic.backupsAndLog(of: name, within: request.limit)
+        memory.stored.withLock { $0 = stored }
+        let log = ArchivedLog(stored.log)
+        for backup in stored.backups {
             guard var facts = backup.facts(for: self, condition: .intact),
                 let details = type(of: kind).details(of: backup)
             else { continue }
@@ -58,17 +65,19 @@ struct OwnDumps: Dumps, ResticSource {
     func restore(_ request: RestoreRequest, to server: any DumpedServer, _ context: StepContext) async throws(PortError)
         -> [String: String]
     {
-        let all: [ResticBackup] = try await restic.backups(of: name, within: CommandLimits.day)
-        guard let found = all.first(where: { $0.name == request.backup.name }) else {
+        guard let stored = memory.stored.withLock({ $0 }),
+            let found = stored.backups.first(where: { $0.name == request.backup.name })
+        else {
             throw PortError(.rejected, "\(request.backup.name) is no longer in \(restic); choose another backup")
         }
         if let files = PhysicalBackup(found), let server = server as? any PhysicalServer {
-            try await files.restore(request, from: restic, to: server, context)
+            try await files.restore(request, log: stored.log, from: restic, to: server, context)
             return [:]
         }
         let dump = try BackupStream(file, of: found, in: restic)
         let log: [String] =
-            try await FollowingLog(found)?.fetch(request, from: restic, into: server.site.work).get() ?? []
+            try await FollowingLog(found)?.fetch(request, among: stored.log, from: restic, into: server.site.work).get()
+            ?? []
         if !log.isEmpty, let server = server as? any PhysicalServer {
             return try await server.load(dump, replaying: log, until: request.replayEnd, context)
         }

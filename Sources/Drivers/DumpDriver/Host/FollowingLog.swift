@@ -33,20 +33,13 @@ struct FollowingLog {
         return chain.last?.until ?? cut > cut ? chain : []
     }
 
-    /// Returns the files in order. The listing may have grown since the selection, whose end stays in force.
-    func fetch(_ request: RestoreRequest, from restic: Restic, into work: Directory) async
+    /// Returns the files in order. `known` are the batches from which the time was selected.
+    func fetch(_ request: RestoreRequest, among known: [ResticBackup], from restic: Restic, into work: Directory) async
         -> Result<[String], PortError>
     {
         let reaches: Timestamp = request.selection.reaches
         guard reaches > cut else { return .success([]) }
         do throws(PortError) {
-            let all: [ResticBackup] = try await restic.backups(
-                of: BackupName(stored.setName).log,
-                within: CommandLimits.day
-            )
-            // The first batch that is new enough ends at the selected time, or after it.
-            let horizon: Timestamp = request.selection.point.latest
-            let known: [ResticBackup] = all.filter { $0["until"].flatMap { Timestamp($0) } ?? horizon <= horizon }
             let chain: [ArchivedLog.Batch] = chain(in: ArchivedLog(known))
             guard let last = chain.firstIndex(where: { $0.until >= reaches }) else {
                 throw PortError(

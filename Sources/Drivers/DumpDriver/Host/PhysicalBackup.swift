@@ -49,7 +49,13 @@ struct PhysicalBackup {
 
     // MARK: Restoring
 
-    func restore(_ request: RestoreRequest, from restic: Restic, to server: any PhysicalServer, _ context: StepContext)
+    func restore(
+        _ request: RestoreRequest,
+        log batches: [ResticBackup],
+        from restic: Restic,
+        to server: any PhysicalServer,
+        _ context: StepContext
+    )
         async throws(PortError)
     {
         let places: DirectorySwitch = server.site.places
@@ -58,7 +64,12 @@ struct PhysicalBackup {
         }
         try await BackupTool.run("mkdir", "-p", "--", places.production.parent.path)
         try await BackupTool.run("mkdir", "-m", "700", "--", places.staging.path)
-        async let log: Result<[String], PortError> = following.fetch(request, from: restic, into: server.site.work)
+        async let log: Result<[String], PortError> = following.fetch(
+            request,
+            among: batches,
+            from: restic,
+            into: server.site.work
+        )
         try await restic.restore(part, into: places.staging.path)
         let files = Directory(path: Directory(resolving: places.staging.path).path + path)
         guard Directory(resolving: files.path) == files else {
