@@ -34,15 +34,10 @@ extension MySQLDefinition {
         var located: MySQLDefinition = self
         located.data = ConfiguredPath(values[0])
         try process.requireAccess(beside: values[0])
-        if method == "dump" {
-            found.log = .unsupported
-        } else if let obstacle = try await located.host.physicalObstacle() {
-            guard method == nil else { throw PortError(.rejected, obstacle) }
-            found.log = .unavailable("it is backed up with dumps, because \(obstacle)")
-        } else {
-            found.settings["method"] = "physical"
-            found.log = try await BinaryLog(of: server).readiness(canBeEnabled: !process.namesItsOptionFiles)
-        }
+        let obstacle: String? = method == "dump" ? nil : try await located.host.physicalObstacle()
+        if let obstacle, method != nil { throw PortError(.rejected, obstacle) }
+        if method != "dump", obstacle == nil { found.settings["method"] = "physical" }
+        found.log = try await BinaryLog(of: server).readiness(canBeEnabled: !process.namesItsOptionFiles)
         return found
     }
 
@@ -50,6 +45,9 @@ extension MySQLDefinition {
         var changes: [String] = []
         if takesPhysicalBackups, try await host.installClonePlugin() {
             changes.append("installed MySQL's clone plugin")
+        }
+        if !takesPhysicalBackups, let obstacle = try await host.physicalObstacle() {
+            changes.append("chose dumps, which restore more slowly than physical backups, because \(obstacle)")
         }
         guard enablingLog, let directory = BinaryLog.optionDirectory else { return changes }
         let file: Directory = directory.appending("90-holdfast.cnf")

@@ -24,23 +24,30 @@ struct LogReplay {
         let password: String = "Aa1-\(UInt64.random(in: 1 << 63 ... .max))"
         let login: [String] = ["--no-defaults", "--user=\(Self.account)", "--password=\(password)"]
         let server = MySQLServer(place: copy.client.place, flavor: flavor, login: login + .socket(copy.socket))
-        try await stage(files, password: password)
+        try await reserve(files, password: password)
         try await copy.start(adding: options + extra)
         let (first, offset): (String, Int) = try await position(on: server)
-        let staged: [String] = files.map(\.lastPathPart).drop { $0 != first }.map {
-            "\(copy.process.runDirectory)/\($0)"
-        }
-        guard !staged.isEmpty else {
+        let needed: [String] = Array(files.drop { $0.lastPathPart != first })
+        guard !needed.isEmpty else {
             throw PortError(.rejected, "the archived log lacks \(first); choose another backup")
         }
         if let end {
             let failure: String? = await DedicatedThread.run {
-                PortError.reason { try Self.cut(staged, from: offset, at: end) }
+                PortError.reason { try Self.cut(needed, from: offset, at: end) }
             }
             if let failure { throw PortError(.rejected, failure) }
         }
+        if !flavor.isMariaDB { try await server.rows(change(to: first, at: BinaryLogFile.start)) }
+        let sizes: [Int?] = needed.map { OpenFile(at: $0)?.size }
+        try await install(needed)
         let disabled: [String] = try await disabledEvents(on: server)
-        try await apply(from: flavor.isMariaDB ? first : staged[0], at: offset, on: server)
+        try await apply(from: first, at: offset, on: server)
+        for (file, size) in zip(needed, sizes) where OpenFile(at: staged(file))?.size != size {
+            throw PortError(
+                .rejected,
+                "the server has discarded \(file.lastPathPart) instead of applying it; choose another time"
+            )
+        }
         for event in try await disabledEvents(on: server) where !disabled.contains(event) {
             let evidence: String =
                 "the event \(event) was created or altered after the backup, and is restored disabled"
@@ -50,21 +57,32 @@ struct LogReplay {
         try await copy.process.stop()
     }
 
-    private func stage(_ files: [String], password: String) async throws(PortError) {
-        // The server's user owns the target directory, so root only renames into it.
+    private func staged(_ file: String) -> String { "\(copy.process.runDirectory)/\(file.lastPathPart)" }
+
+    /// Creates the account, and a relay log whose files have no events yet. When MySQL opens a relay log, it silently
+    /// deletes what follows the last event that it takes for a boundary.
+    private func reserve(_ files: [String], password: String) async throws(PortError) {
         let script: String = """
-            set -e; umask 077; run=$1 owner=$2; shift 2; cd "$run/.."
-            cat >init.sql
-            for file; do printf '%s\\n' "$run/${file##*/}"; done >relay.index
-            for file in init.sql relay.index "$@"; do chown -h "$owner:" "$file"; mv -T -- "$file" "$run/${file##*/}"; done
+            set -e; umask 077; run=$1; shift; cd "$run/.."; cat >init.sql; mkdir empty
+            for file; do head -c \(BinaryLogFile.start) "$file" >"empty/${file##*/}"; printf '%s\\n' "$run/${file##*/}"; done >relay.index
             """
         let statements: String = """
             CREATE USER \(Self.account)@localhost IDENTIFIED BY '\(password)';
             GRANT ALL ON *.* TO \(Self.account)@localhost;
 
             """
-        let words: [String] = ["sh", "-c", script, "sh", copy.process.runDirectory, owner]
-        try await copy.process.place.run(words + files, input: statements)
+        try await copy.process.place.run(
+            ["sh", "-c", script, "sh", copy.process.runDirectory] + files,
+            input: statements
+        )
+        let created: [String] = ["init.sql", "relay.index"] + files.map { "empty/\($0.lastPathPart)" }
+        try await install(created.map { "\(copy.process.work)/\($0)" })
+    }
+
+    /// The server's user owns the target directory, so root only renames into it.
+    private func install(_ files: [String]) async throws(PortError) {
+        let script: String = #"set -e; run=$1 owner=$2; shift 2; chown -h "$owner:" "$@"; mv -ft "$run" -- "$@""#
+        try await copy.process.place.run(["sh", "-c", script, "sh", copy.process.runDirectory, owner] + files)
     }
 
     /// Engines that store rows elsewhere stay off, because a replay would write to production's.
@@ -104,20 +122,23 @@ struct LogReplay {
                 length = try BinaryLogFile(path: path).firstTransaction(since: second, from: start)
             }
             guard let length else { continue }
-            // The server's user owns the directory.
-            let file: Int32 = open(path, O_WRONLY | O_NOFOLLOW | O_CLOEXEC)
-            defer { close(file) }
-            guard ftruncate(file, length) == 0 else {
+            guard truncate(path, length) == 0 else {
                 throw PortError(.unavailable, "\(path) cannot be truncated: \(errorText(errno))")
             }
             isCut = true
         }
     }
 
-    private func apply(from file: String, at offset: Int, on server: MySQLServer) async throws(PortError) {
+    /// The statement that opens the relay log at that position.
+    private func change(to file: String, at offset: Int) -> String {
         let source: String =
             flavor.isMariaDB
             ? "MASTER TO MASTER_HOST = 'none', MASTER_USE_GTID = no" : "REPLICATION SOURCE TO SOURCE_HOST = 'none'"
+        let path: String = (flavor.isMariaDB ? file : staged(file)).escaping(["\\": "\\\\", "'": "''"])
+        return "CHANGE \(source), RELAY_LOG_FILE = '\(path)', RELAY_LOG_POS = \(offset)"
+    }
+
+    private func apply(from file: String, at offset: Int, on server: MySQLServer) async throws(PortError) {
         // A MEMORY table is empty in the copy, and has a finding of its own.
         let volatile: [String] = try await server.values(
             "SELECT table_name FROM information_schema.tables WHERE engine = 'MEMORY' AND \(SQL.isOwn())"
@@ -126,7 +147,7 @@ struct LogReplay {
         try await server.rows(
             """
             SET GLOBAL \(replica)_exec_mode = \(mode);
-            CHANGE \(source), RELAY_LOG_FILE = '\(file.escaping(["\\": "\\\\", "'": "''"]))', RELAY_LOG_POS = \(offset);
+            \(change(to: file, at: offset));
             START \(replica) SQL_THREAD
             """
         )
