@@ -86,6 +86,14 @@ struct MySQLCopy: Sendable {
             do throws(PortError) { try await process.write(Self.surveyFile, try await survey()) } catch {
                 try await process.write(Self.surveyFile, error.message)
             }
+            // What the log creates afterwards has not passed through the dump.
+            let confirmed: Set<String> = (try? await comparison { _ in false }.confirmed) ?? []
+            let losses: [RecoveryFinding] = try await DumpLosses.findings(
+                on: client,
+                where: SQL.isOwn(),
+                confirmed: confirmed
+            )
+            if !losses.contains(where: { $0.code == .valuesAltered }) { try await process.write(Self.exactFile, "yes") }
             try await process.stop()
             try await replay()
         }
@@ -117,6 +125,8 @@ struct MySQLCopy: Sendable {
 
     /// Beside the copy: its fingerprints from before a replay, or why it has none.
     private static let surveyFile: String = "survey"
+    /// Beside the copy if its dump, before a replay, had no column whose values it may have altered.
+    static let exactFile: String = "exact"
 
     /// The passwords of a restored server are unknown. A `version` of another release series is upgraded.
     func startWithoutGrants(upgradingFrom version: String?) async throws(PortError) {

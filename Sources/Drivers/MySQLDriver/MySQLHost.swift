@@ -190,7 +190,7 @@ struct MySQLHost: DumpedServer {
         findings += try await DumpLosses.findings(
             on: restored.client,
             where: switchedTables,
-            ofTablesOnly: site.isPhysical,
+            ofTablesOnly: site.isPhysical || site.work.appending(MySQLCopy.exactFile).exists,
             confirmed: confirmed
         ).bounded
         guard await isUp() else { return findings }

@@ -30,7 +30,7 @@ struct CommitBlock {
                 }
                 try await work()
                 let end: String = server.flavor.isMariaDB && stopsCommits ? "BACKUP STAGE END" : "UNLOCK TABLES"
-                try await blocker.rows("KILL \(watchdog.id); \(end);")
+                try await blocker.rows(Self.atOnce("KILL \(watchdog.id); \(end)"))
             }
         }
     }

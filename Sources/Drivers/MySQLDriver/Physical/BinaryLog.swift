@@ -96,10 +96,10 @@ struct BinaryLog {
 struct BinaryLogFile {
     let path: String
 
-    /// `nil` if it cannot be read.
+    /// `nil` if it cannot be read, or is a link, which restic would save instead of the file.
     func describe(isAfterGap: Bool) -> LogFile? {
         var status: stat = stat()
-        guard let head, stat(path, &status) == 0 else { return nil }
+        guard let head, lstat(path, &status) == 0, status.st_mode & S_IFMT == S_IFREG else { return nil }
         return LogFile(
             path: path,
             mark: "\(path.lastPathPart)@\(Self.number(in: head, at: 4))",

@@ -24,6 +24,10 @@ struct LogReplay {
         let password: String = "Aa1-\(UInt64.random(in: 1 << 63 ... .max))"
         let login: [String] = ["--no-defaults", "--user=\(Self.account)", "--password=\(password)"]
         let server = MySQLServer(place: copy.client.place, flavor: flavor, login: login + .socket(copy.socket))
+        // Root is about to read and truncate them.
+        for file in files where OpenFile(at: file, flags: O_NOFOLLOW) == nil {
+            throw PortError(.rejected, "the archived \(file.lastPathPart) is no regular file; choose another backup")
+        }
         try await reserve(files, password: password)
         try await copy.start(adding: options + extra)
         let (first, offset): (String, Int) = try await position(on: server)

@@ -43,6 +43,8 @@ server_obstacle() {
     databases="FROM pg_database WHERE datallowconn AND NOT datistemplate"
     if [ -n "$(fact archive_library)" ] || ! printf '%s\n' "$placeholders" | grep -qxF -e "$(fact archive_command)"; then
         echo "the server already has an archive_command or archive_library (remove that setting if nothing needs it)"
+    elif [ "$(fact archive_mode)" = always ]; then
+        echo "pgBackRest takes no backups with archive_mode = always (set it to on)"
     elif [ -n "$(fact fixed)" ]; then
         echo "ALTER SYSTEM cannot change $(fact fixed) (allow that)"
     elif [ -n "$only_database" ] && sql "SELECT datname $databases" | grep -qvxF -e "$only_database" -e postgres; then
@@ -111,7 +113,11 @@ prepare_archive() {
     fi
     method=archiving
     [ "$part" = prepare-postgres ] || return 0
-    if ! said=$(try_pgbackrest "--stanza=$stanza" stanza-create); then
+    # stanza-create would claim an empty repository for this server before it notices another server's backups in the next.
+    system=$(sql 'SELECT system_identifier FROM pg_control_system()')
+    said=$(try_pgbackrest "--stanza=$stanza" --output=json info | grep -o '"system-id":[0-9]*' || true)
+    if { [ -n "$said" ] && ! printf '%s\n' "$said" | grep -q ":$system\$"; } ||
+        ! said=$(try_pgbackrest "--stanza=$stanza" stanza-create); then
         # It is what restores a lost server's backups.
         [ -e "$archive" ] || install_archive
         rm -f "$archive.new"
@@ -128,7 +134,7 @@ choose_method() {
     find_server
     archive=/etc/holdfast-pgbackrest/$stanza.conf
     archive_command="$push_program $stanza %p $archive"
-    if grep -qs backup-password.key "$folder/agent.yaml"; then return; fi
+    if ! grep -qsF "$archive" "$folder/agent.yaml" && grep -qs backup-password.key "$folder/agent.yaml"; then return; fi
     if grep -qsF "$archive" "$folder/agent.yaml" || is_archiving "$(setting archive_command)"; then method=archiving; fi
     if [ "$part" != prepare-postgres ] && { is_prepared || theirs=$(ask_other 'SHOW archive_command' 2>/dev/null); }; then
         if is_archiving "${theirs-}"; then method=archiving; fi

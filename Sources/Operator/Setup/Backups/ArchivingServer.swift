@@ -42,6 +42,9 @@ struct ArchivingServer: Sendable {
                 remedy: "remove that setting if nothing needs it"
             )
         }
+        guard setting("archive_mode") != "always" else {
+            throw ArchivingObstacle("pgBackRest takes no backups with archive_mode = always", remedy: "set it to on")
+        }
         if let name = settings["fixed"].first {
             throw ArchivingObstacle("ALTER SYSTEM cannot change \(name)", remedy: "allow that")
         }
