@@ -20,7 +20,7 @@ class TakenByHoldfast(PgBackRestHistory):
     def set_up(self):
         super().set_up()
         commands = json.loads(self.server.read("shop.commands.yaml"))
-        commands["backups"]["main"]["take"] = {"every": "1d", "retention": {"within": "7d"}, "allow_local": True}
+        commands["backups"]["main"]["take"] = {"retention": {"within": "7d"}, "allow_local": True}
         commands["backups"]["main"]["pgbackrest"]["full_every"] = "7d"
         self.server.configure(commands)
         # This generates the agent's file, whatever its verdict.
