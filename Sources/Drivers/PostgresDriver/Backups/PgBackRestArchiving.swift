@@ -31,7 +31,6 @@ struct PgBackRestArchiving {
     /// It does nothing unless the request is that of a check, on the host of such a primary.
     init(of driver: PostgresBackups, for request: ListingRequest) async {
         (self.driver, deadline) = (driver, clock.instant + request.limit)
-        let start: Timestamp = clock.wall
         guard request.isForCheck, let repository = driver.source as? PgBackRestRepository,
             let take = driver.taker?.definition,
             let server = try? driver.production(within: min(request.limit / 6, .seconds(15))),
@@ -46,7 +45,7 @@ struct PgBackRestArchiving {
             let timeline: Int? = try? await repository.newestTimeline(within: min(request.limit / 3, Self.maxPause))
             isStorageSilent = timeline == nil
             if let timeline,
-                await archiveCurrentSegment(of: server, in: session, since: start, unless: timeline) == false
+                await archiveCurrentSegment(of: server, in: session, unless: timeline) == false
             {
                 queue = await Self.queue(in: session) ?? queue
             }
@@ -117,11 +116,8 @@ struct PgBackRestArchiving {
     private func archiveCurrentSegment(
         of server: ProductionServer,
         in session: SuperuserSession,
-        since start: Timestamp,
         unless timeline: Int
     ) async -> Bool {
-        // Files are dated in whole seconds, and a segment counts as ending a second before its file.
-        try? await Task.sleep(for: min(start.floored(to: .seconds(1)) + .milliseconds(2010) - clock.wall, .seconds(2)))
         // An idle server switches only after a write, and replay stops at a time only if a commit follows it.
         let script: String = """
             SET synchronous_commit = local;

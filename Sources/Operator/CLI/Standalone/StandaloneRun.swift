@@ -233,8 +233,11 @@ struct StandaloneRun {
         // needs the findings of its source.
         let awaitsSource: Bool = comparesBackups || scenario.waitsForLastWrite
         // A chosen time may be later than the archived log. `latest` must not gain the damage that it is to repair.
-        if isInPlace, !isDryRun, inputs.values.contains(where: { $0 != RecoveryTarget.latest.description }) {
-            await session.environment.host?.archiveLogs(of: state.plan, session.paths, in: state.active)
+        let times: [Timestamp] = inputs.values.filter { $0 != RecoveryTarget.latest.description }.map {
+            Timestamp(written: $0) ?? session.environment.now
+        }
+        if isInPlace, !isDryRun, let time = times.max() {
+            await session.environment.host?.archiveLogs(upTo: time, of: state.plan, session.paths, in: state.active)
         }
         try await session.startAgents(
             awaiting: state.plan.checks.filter { scenario.movesRegion || $0.isAboutBackups },

@@ -32,8 +32,8 @@ package protocol StandaloneHost: Sendable {
     /// The Compose application whose backups a repository has.
     func application(in repository: ResticDefinition) async throws(PortError) -> StoredApplication
 
-    /// Archives the logs that the schedule would archive next, as far as that works within a minute.
-    func archiveLogs(of plan: Plan, _ paths: StandalonePaths, in region: RegionID) async
+    /// Lets the next check of the backups reach that time, as far as that works within a minute.
+    func archiveLogs(upTo time: Timestamp, of plan: Plan, _ paths: StandalonePaths, in region: RegionID) async
 
     /// Does what is due, and returns when nothing runs any more. It returns at once if another process does that.
     func runSchedule(

@@ -52,7 +52,7 @@ struct LocalMachine: StandaloneHost {
         try await ComposeBackups.application(in: repository, environment: ProcessInfo.processInfo.environment)
     }
 
-    func archiveLogs(of plan: Plan, _ paths: StandalonePaths, in region: RegionID) async {
+    func archiveLogs(upTo time: Timestamp, of plan: Plan, _ paths: StandalonePaths, in region: RegionID) async {
         let all: [ScheduledBackup] =
             (try? CommandsFile(paths, of: plan).capabilities(in: region).scheduledBackups) ?? []
         for backup in all where backup.schedule.definition.logEvery != nil {
@@ -64,6 +64,9 @@ struct LocalMachine: StandaloneHost {
                 group.cancelAll()
             }
         }
+        // The check archives PostgreSQL's segment, which counts as ending a second before its file's whole second.
+        let rest: Duration = time.floored(to: .seconds(1)) + .milliseconds(2010) - SystemTime().wall
+        if !all.isEmpty { try? await Task.sleep(for: min(rest, .seconds(2))) }
     }
 
     func runSchedule(
