@@ -105,6 +105,26 @@ struct MySQLPhysicalTests {
         }
     }
 
+    @Test func crashOfTheBackupProgramCostsOneAttempt() async throws {
+        try await Self.withServer { host in
+            try await host.sh("mkdir bin")
+            _ = try host.scratch.script(
+                "bin/mariadb-backup",
+                """
+                cd \(host.scratch.path); /usr/bin/mariadb-backup "$@" || exit
+                case "$*" in *--prepare*) if mkdir crashed || [ -e always ]; then kill -SEGV $$; fi ;; esac
+                """
+            )
+            let path = ["PATH": "\(host.scratch.path)/bin:\(RestoreHost.path)"]
+            #expect(await host.attempt("take --init", path).end == .exited(0))
+            try await host.sh("test -e crashed")
+            try await host.succeed("test")
+            try await host.sh("touch always")
+            #expect(await host.attempt("take", path).text.contains("mariadb-backup has crashed twice"))
+            #expect(try host.copies == [])
+        }
+    }
+
     @Test func corruptTableAndDisabledEventFailTheDrill() async throws {
         try await Self.withServer { host in
             try await host.sql(

@@ -61,40 +61,62 @@ extension MySQLHost: PhysicalServer {
         let options: [String] = try await physicalOptions(variables)
         let place: Place = production.place.patient
         try await place.script(#"umask 077; mkdir "$1""#, directory.parent.path)
-        if flavor.isMariaDB {
-            try await runBackupProgram(production.login + ["--backup", "--parallel=4", "--target-dir=\(directory)"])
-        } else {
-            _ = try await installClonePlugin()
-            try await place.run(["chown", "-h", "\(site.control.owner):", directory.parent.path])
-            let path: String = directory.path.escaping(["\\": "\\\\", "'": "''"])
-            try await production.patient.rows("CLONE LOCAL DATA DIRECTORY = '\(path)'")
-            // From here on, the server's user cannot redirect what root reads and writes.
-            try await place.run(["chown", "-hR", "--reference=/", directory.parent.path])
-            try await place.script(
-                #"chmod 700 "${1%/*}"; [ ! -L "$1" ] || { echo "$1 is a link" >&2; exit 1; }"#,
-                directory.path
-            )
-        }
-        let cut: Timestamp = SystemTime().wall
-        if flavor.isMariaDB {
-            // These point to production's own files, whose copies are beside them.
-            try await place.run(["find", directory.path, "-name", "*.isl", "-delete"])
-            // A backup that cannot be prepared fails now, and a restore need not wait for it.
-            let own: String = "--defaults-file=\(directory)/backup-my.cnf"
-            try await runBackupProgram([own, "--prepare", "--use-memory=256M", "--target-dir=\(directory)"])
-        }
+        let cut: Timestamp = flavor.isMariaDB ? try await backUp(to: directory) : try await clone(to: directory)
         let file: String = directory.appending(Self.optionsFile).path
         try await place.script(#"set -C; cat >"$1""#, file, input: options.joined(separator: "\n"))
         let version: String = (variables["version"] ?? "").fields(separatedBy: ".").prefix(2).joined(separator: ".")
         return [MySQLServer.name: version, ServerSite.cutKey: cut.description]
     }
 
-    /// It logs each file, so only its errors explain a failure.
-    private func runBackupProgram(_ options: [String]) async throws(PortError) {
-        let script: String =
-            #"mariadb-backup "$@" 2>&1 | { grep -iE 'error|fail|corrupt|denied' || :; } | tail -n 3 >&2"#
-        try await production.place.patient.run(["bash", "-o", "pipefail", "-c", script, "bash"] + options)
+    /// - Returns: a time at which the server's last lock had ended.
+    private func clone(to directory: Directory) async throws(PortError) -> Timestamp {
+        let place: Place = production.place.patient
+        _ = try await installClonePlugin()
+        try await place.run(["chown", "-h", "\(site.control.owner):", directory.parent.path])
+        let path: String = directory.path.escaping(["\\": "\\\\", "'": "''"])
+        try await production.patient.rows("CLONE LOCAL DATA DIRECTORY = '\(path)'")
+        // From here on, the server's user cannot redirect what root reads and writes.
+        try await place.run(["chown", "-hR", "--reference=/", directory.parent.path])
+        try await place.script(
+            #"chmod 700 "${1%/*}"; [ ! -L "$1" ] || { echo "$1 is a link" >&2; exit 1; }"#,
+            directory.path
+        )
+        return SystemTime().wall
     }
+
+    /// `mariadb-backup` 10.11 crashes on rare occasions, so it gets a second attempt.
+    ///
+    /// - Returns: a time at which the server's last lock had ended.
+    private func backUp(to directory: Directory) async throws(PortError) -> Timestamp {
+        let (place, target): (Place, String) = (production.place.patient, "--target-dir=\(directory)")
+        for _ in 1...2 {
+            try await directory.remove()
+            guard try await runBackupProgram(production.login + ["--backup", "--parallel=4", target]) else { continue }
+            let cut: Timestamp = SystemTime().wall
+            // These point to production's own files, whose copies are beside them.
+            try await place.run(["find", directory.path, "-name", "*.isl", "-delete"])
+            // A backup that cannot be prepared fails now, and a restore need not wait for it.
+            let own: String = "--defaults-file=\(directory)/backup-my.cnf"
+            if try await runBackupProgram([own, "--prepare", "--use-memory=256M", target]) { return cut }
+        }
+        throw place.refusal("mariadb-backup has crashed twice; upgrade it, or set \(site.setting).method to dump")
+    }
+
+    /// It logs each file, so only its errors explain a failure.
+    ///
+    /// - Returns: `false` if it has ended with `SIGBUS` or `SIGSEGV`.
+    private func runBackupProgram(_ options: [String]) async throws(PortError) -> Bool {
+        let script: String = """
+            mariadb-backup "$@" 2>&1 | { grep -iE 'error|fail|corrupt|denied' || :; } | tail -n 3 >&2
+            code=$?; case $code in 135 | 139) echo \(Self.crashMark) ;; *) exit $code ;; esac
+            """
+        let output: String = try await production.place.patient.run(
+            ["bash", "-o", "pipefail", "-c", script, "bash"] + options
+        )
+        return !output.contains(Self.crashMark)
+    }
+
+    private static let crashMark: String = "holdfast-crashed"
 
     /// The settings and plugins without which a server cannot read the files, or would write them differently.
     private func physicalOptions(_ variables: [String: String]) async throws(PortError) -> [String] {
