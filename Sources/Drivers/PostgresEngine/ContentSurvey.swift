@@ -80,8 +80,8 @@ struct ContentSurvey {
     /// Of the tables and large objects. A dump does not have the rows of a materialized view, but computes them again.
     func rows() async throws(PortError) -> [Fingerprints.Entry] {
         let query: String = """
-            SELECT format($$SELECT '=', %L, %L, count(*), \(Self.sum("ROW(%s)::text")), %L FROM ONLY %s$$,
-                kind, name, \(Self.columns(where: "attgenerated <> 'v'")), dialect, path)
+            SELECT format($$SELECT '=', %L, %L, count(*), coalesce(sum(hashint4extended(0, %s)), 0), %L FROM ONLY %s$$,
+                kind, name, \(Self.rowHash), dialect, path)
             FROM (\(Self.storedTables)) t WHERE oid NOT IN (\(Self.tablesWithCode))
             """
         return try await inBatches(query) + copiedRows() + entries(Self.largeObjects)
@@ -96,7 +96,7 @@ struct ContentSurvey {
             guard let table = UInt32(row[0]) else { continue }
             let rows: RowChecksum = try await session.copy(
                 """
-                SELECT format('COPY %s %s TO STDOUT', oid::regclass, '(' || \(Self.columns(where: "attgenerated = ''")) || ')')
+                SELECT format('COPY %s %s TO STDOUT', oid::regclass, '(' || \(Self.copiedColumns) || ')')
                 FROM pg_class t WHERE oid = \(table) \\gexec
                 """
             )
@@ -107,12 +107,29 @@ struct ContentSurvey {
     }
 
     /// By name, because a table that inherits columns may get them in another order.
-    private static func columns(where condition: String) -> String {
-        """
+    private static let copiedColumns: String = """
         (SELECT string_agg(quote_ident(attname), ', ' ORDER BY attname) FROM pg_attribute
-            WHERE attrelid = t.oid AND attnum > 0 AND NOT attisdropped AND \(condition))
+            WHERE attrelid = t.oid AND attnum > 0 AND NOT attisdropped AND attgenerated = '')
         """
-    }
+
+    /// The expression that hashes a row of the table `t`, with its columns in the order of their names.
+    ///
+    /// Printing a row takes three times as long as hashing its values, but the hash of most types ignores differences, such
+    /// as that between 1.0 and 1.00. So only the types listed here are hashed, each column with a seed of its own, and only
+    /// as many as cannot exhaust the server's stack. `hashint8extended` folds the two halves of its argument.
+    private static let rowHash: String = """
+        (SELECT concat_ws(' # ', '0', string_agg(format('coalesce(' || hash || ', 0)', name, seed), ' # ') FILTER (WHERE hash <> ''),
+                'hashtextextended(ROW(' || string_agg(name, ', ' ORDER BY seed) FILTER (WHERE hash IS NULL) || ')::text COLLATE "C", 0)')
+            FROM (SELECT quote_ident(attname), row_number() OVER names, CASE WHEN row_number() OVER names > 100 THEN NULL
+                    WHEN atttypid = ANY ('{int2, int4}'::regtype[]) THEN 'hashint4extended(%s::int4, %s)'
+                    WHEN atttypid = 'int8'::regtype THEN 'hashint8extended(%s, %s) # hashint8extended(%1$s >> 32, -%2$s)'
+                    WHEN atttypid = ANY ('{text, varchar}'::regtype[]) THEN 'hashtextextended(%s COLLATE "C", %s)'
+                    WHEN atttypid = 'bpchar'::regtype THEN 'hashtextextended(textin(bpcharout(%s)) COLLATE "C", %s)'
+                    WHEN atttypid = ANY ('{bool, bytea, date, timestamp, timestamptz, uuid}'::regtype[])
+                        THEN 'hash_array_extended(ARRAY[%s], %s)' END
+                FROM pg_attribute WHERE attrelid = t.oid AND attnum > 0 AND NOT attisdropped AND attgenerated <> 'v'
+                WINDOW names AS (ORDER BY attname)) c (name, seed, hash))
+        """
 
     /// Another version of an extension may install other rows.
     private static let storedTables: String = """
