@@ -207,8 +207,8 @@ let drivers: [Target] = [
         "Drivers/PostgresDriver",
         [
             "AWS", "AgentFile", "AgentState", "BackupStorage", "CDriverScripts", "CLinux", "ConfigurationFile",
-            "Cryptography", "Domain", "Driver", "DumpDriver", "HTTP", "Host", "Logs", "Ports", "PostgreSQL",
-            "PostgresEngine",
+            "Cryptography", "Domain", "Driver", "DumpDriver", "FileDriver", "HTTP", "Host", "Logs", "Ports",
+            "PostgreSQL", "PostgresEngine",
         ],
         small
     ),

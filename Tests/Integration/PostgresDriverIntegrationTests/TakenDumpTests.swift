@@ -90,6 +90,57 @@ import Testing
         #expect(try await site.differences(from: site.dump(), after: change) == [finding])
     }
 
+    /// The server's own hash of each type takes most of these for equal.
+    @Test(arguments: [
+        ("int8", "0", "4294967297"), ("int4", "0", "NULL"), ("text", "''", "NULL"), ("bpchar", "'a'", "'a '"),
+        ("numeric", "1.0", "1.00"), ("float8", "'0'", "'-0'"), ("interval", "'1 day'", "'24 hours'"),
+        ("bool", "false", "NULL"), ("timestamptz", "'infinity'", "'-infinity'"),
+    ])
+    func valuesThatChangePlacesAreAFinding(type: String, one: String, other: String) async throws {
+        try site.sql(
+            """
+            CREATE TABLE across (a \(type), b \(type)); INSERT INTO across VALUES (\(one), \(other));
+            CREATE TABLE down (n int, a \(type)); INSERT INTO down VALUES (1, \(one)), (2, \(other))
+            """
+        )
+        let found = try await site.differences(
+            from: site.dump(),
+            after: "UPDATE across SET a = b, b = a; UPDATE down SET n = 3 - n"
+        )
+        #expect(found.sorted() == ["values-altered:shop.public.across", "values-altered:shop.public.down"])
+    }
+
+    @Test func lastColumnOfTheWidestTableCounts() async throws {
+        let columns = (1000..<2600).map { "c\($0) int DEFAULT 1" }.joined(separator: ", ")
+        try site.sql("CREATE TABLE wide (\(columns)); INSERT INTO wide DEFAULT VALUES; CREATE TABLE bare ()")
+        let found = try await site.differences(from: site.dump(), after: "UPDATE wide SET c2599 = 2")
+        #expect(found == ["values-altered:shop.public.wide"])
+    }
+
+    @Test(arguments: [0, 1]) func pipedDumpGetsTheOffsetsOfAWrittenOne(compression: Int) throws {
+        try site.sql(
+            """
+            INSERT INTO a SELECT generate_series(1, 100000); CREATE TABLE empty (id serial PRIMARY KEY);
+            CREATE TABLE long AS SELECT repeat('x', 600000); SELECT lo_from_bytea(0, 'y'), lo_create(0)
+            """
+        )
+        let dump = "pg_dump --format=custom --compress=\(compression) shop"
+        try site.restore.shell("\(dump) --file=written; \(dump) | cat >piped; head -c -3 piped >cut")
+        // The time in the header may differ.
+        func bytes(_ name: String) throws -> Data {
+            try Data(contentsOf: URL(filePath: site.restore.path("backups/\(name)"))).dropFirst(51)
+        }
+        let (written, piped, cut) = (try bytes("written"), try bytes("piped"), try bytes("cut"))
+        for name in ["piped", "cut"] {
+            let file = try FileHandle(forUpdating: URL(filePath: site.restore.path("backups/\(name)")))
+            CustomArchive.recordOffsets(in: file.fileDescriptor)
+            try file.close()
+        }
+        #expect(piped != written)
+        #expect(try bytes("piped") == written)
+        #expect(try bytes("cut") == cut)
+    }
+
     @Test func codeOfAnIndexDoesNotRunAsTheSuperuser() async throws {
         let function = "FUNCTION trap() RETURNS int IMMUTABLE LANGUAGE plpgsql AS"
         try site.sql("CREATE \(function) 'BEGIN RETURN 1; END'; CREATE INDEX ON a ((n + trap()))")
@@ -132,8 +183,9 @@ import Testing
         #expect(Fingerprints(lines: lines.dropLast()) == nil && Fingerprints(lines: Array(lines.dropFirst())) == nil)
     }
 
+    /// The dump may give way to the migration before this has seen it wait.
     private static let awaitQueue =
-        #"until [ -n "$(psql -Atc 'SELECT 1 FROM pg_locks WHERE NOT granted')" ]; do sleep 0.02; done"#
+        #"until [ -n "$(psql -Atc 'SELECT 1 FROM pg_locks WHERE NOT granted')" ] || ! kill -0 $! 2>/dev/null; do sleep 0.02; done"#
 }
 
 /// A server with the database `shop`, which the engine dumps into a file, or the driver into restic.

@@ -3,6 +3,7 @@ import BackupStorage
 import Domain
 import Driver
 import DumpDriver
+import FileDriver
 import Glibc
 import Host
 import Ports
@@ -39,18 +40,29 @@ struct TakenDumps: BackupSource {
             throw PortError(.rejected, "\(backup.name) is no longer in \(restic): choose another backup")
         }
         try await copy.owner.run(["mkdir", "\(copy.path)/expanded"])
-        for file in [Self.dumpFile] + (backup.hasRoles ? [Self.rolesFile] : []) {
-            let (reader, environment): (String, [String: String]) = try restic.reader(of: file, in: found)
-            do throws(PortError) {
-                try await copy.pipe(from: reader, environment: environment, into: "cat >expanded/\(file)")
-            } catch {
-                throw error.blamingBackup(inDrill: copy.isTest)
-            }
+        async let recorded: Fingerprints? =
+            backup.dump?.hasFingerprints == true ? fingerprints(in: found, for: copy) : nil
+        let roles: String? = backup.hasRoles ? try await download(Self.rolesFile, of: found, into: copy) : nil
+        return (try await download(Self.dumpFile, of: found, into: copy), roles, await recorded)
+    }
+
+    /// restic writes into the file itself, which takes half as long as a pipe to a program of its owner.
+    private func download(_ file: String, of backup: ResticBackup, into copy: CopyDirectory)
+        async throws(PortError) -> String
+    {
+        let (reader, environment): (String, [String: String]) = try restic.reader(of: file, in: backup)
+        let path: String = "\(copy.path)/expanded/\(file)"
+        let descriptor: Int32 = try await copy.owner.createFile(path)
+        defer { close(descriptor) }
+        let output: String = "\(Directory(resolving: "/proc/self"))/fd/\(descriptor)"
+        let command = Command(["sh", "-c", "exec \(reader) >\(output)"], environment: environment)
+        do throws(PortError) {
+            _ = try await rejecting { try await BackupTool(command, named: "reading the backup").output(atMost: 0) }
+        } catch {
+            throw error.blamingBackup(inDrill: copy.isTest)
         }
-        return (
-            "\(copy.path)/expanded/\(Self.dumpFile)", backup.hasRoles ? "\(copy.path)/expanded/\(Self.rolesFile)" : nil,
-            backup.dump?.hasFingerprints == true ? await fingerprints(in: found, for: copy) : nil
-        )
+        if file == Self.dumpFile { await DedicatedThread.run { CustomArchive.recordOffsets(in: descriptor) } }
+        return path
     }
 
     /// Without them, a recovery can still use the dump.
@@ -66,6 +78,7 @@ struct TakenDumps: BackupSource {
                 .rows().map { $0[0] }
             if let fingerprints = Fingerprints(lines: lines) { return fingerprints }
         } catch {
+            guard !Task.isCancelled else { return nil }
             problem = error.message
         }
         let evidence: String = "the fingerprints of \(backup.name) cannot be read: \(problem)"

@@ -1,4 +1,6 @@
 import AWS
+import Domain
+import Glibc
 import Host
 import Ports
 import Synchronization
@@ -59,6 +61,21 @@ struct OwnerPrograms: Sendable {
     /// How a script ends, and its last line.
     func end(ofScript script: String, _ arguments: String...) async -> (CommandEnd, String) {
         await end(of: ["sh", "-c", script, "sh"] + arguments)
+    }
+
+    /// Creates a file, and opens it for this process. The owner could put a link in its path, so it must be the owner's.
+    func createFile(_ path: String) async throws(PortError) -> Int32 {
+        try await shell(#"set -C; : >"$1""#, path)
+        let descriptor: Int32 = open(path, O_RDWR | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC)
+        guard descriptor >= 0 else { throw PortError(.rejected, "\(path) cannot be opened: \(errorText(errno))") }
+        var status = stat()
+        guard fstat(descriptor, &status) == 0, status.st_mode & S_IFMT == S_IFREG,
+            status.st_uid == Account(name: user)?.id
+        else {
+            close(descriptor)
+            throw PortError(.rejected, "\(path) has been replaced by something other than a file of \(user)")
+        }
+        return descriptor
     }
 
     /// The longest output is a list of a server's databases.

@@ -142,12 +142,9 @@ private struct ArchiveHeader {
         version = Int(text().prefix(while: \.isNumber))
     }
 
-    /// A sign, and four bytes with the lowest first.
     private mutating func number() -> Int32 {
-        let bytes = rest.prefix(5)
-        rest = rest.dropFirst(5)
-        let value = Int32(clamping: bytes.dropFirst().reversed().reduce(0) { $0 << 8 | Int($1) })
-        return bytes.first == 0 ? value : -value
+        defer { rest = rest.dropFirst(5) }
+        return Int32(clamping: Int(archiveNumber: rest.prefix(5)))
     }
 
     private mutating func text() -> String {

@@ -161,28 +161,18 @@ extension CopyDirectory {
         )
     }
 
-    /// Only the source, which the agent's user runs, gets the variables.
-    func pipe(from source: String, environment: [String: String] = [:], into sink: String) async throws(PortError) {
+    /// The agent's user runs the source.
+    fileprivate func pipe(from source: String, into sink: String) async throws(PortError) {
         let command: Command = try enclosed.command(Self.bash + [sink])
-        try await Self.runAsAgent(
-            #"\#(source) | "$@""#,
-            Restic.hiding(environment) + command.arguments,
-            named: "reading the backup",
-            environment
-        )
+        try await Self.runAsAgent(#"\#(source) | "$@""#, command.arguments, named: "reading the backup")
     }
 
-    fileprivate static func runAsAgent(
-        _ script: String,
-        _ arguments: [String],
-        named name: String,
-        _ environment: [String: String] = [:]
-    )
+    fileprivate static func runAsAgent(_ script: String, _ arguments: [String], named name: String)
         async throws(PortError)
     {
         let command = Command(
             ["bash", "-o", "pipefail", "-c", script, "bash"] + arguments,
-            environment: environment.merging(["LC_ALL": "C"]) { $1 }
+            environment: ["LC_ALL": "C"]
         )
         _ = try await rejecting { try await BackupTool(command, named: name).output(atMost: 0) }
     }
