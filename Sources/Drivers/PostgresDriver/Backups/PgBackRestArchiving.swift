@@ -19,6 +19,8 @@ struct PgBackRestArchiving {
         let age: Duration
         /// For how long one has waited while none was archived.
         let pause: Duration
+        /// The last file for which the archive command has succeeded.
+        let archived: String
     }
 
     private let driver: PostgresBackups
@@ -26,6 +28,7 @@ struct PgBackRestArchiving {
     private var isWatched: Bool = false
     private var isStorageSilent: Bool = false
     private var problem: String?
+    private var archived: String = ""
     private let clock = SystemTime()
 
     /// It does nothing unless the request is that of a check, on the host of such a primary.
@@ -44,13 +47,13 @@ struct PgBackRestArchiving {
         {
             let timeline: Int? = try? await repository.newestTimeline(within: min(request.limit / 3, Self.maxPause))
             isStorageSilent = timeline == nil
-            if let timeline,
-                await archiveCurrentSegment(of: server, in: session, unless: timeline) == false
-            {
+            if let timeline {
+                await archiveCurrentSegment(of: server, in: session, unless: timeline)
                 queue = await Self.queue(in: session) ?? queue
             }
         }
         let free: UInt64? = await DedicatedThread.run { DiskSpace(at: "\(server.files.data)/pg_wal/")?.free }
+        archived = queue.archived
         problem = Self.problem(with: queue, free: free, maxLoss: request.maxLoss)
     }
 
@@ -76,9 +79,13 @@ struct PgBackRestArchiving {
         if let problem { listing.problems.append(problem) }
         guard isWatched,
             let newest = inventory.backups.last(where: { $0.condition == .intact && $0.isOfProduction }),
-            let start = newest.log, let archive = inventory.logs[newest.system]?.archive,
-            let missing = archive.run(from: start).missing
+            let start = newest.log, let archive = inventory.logs[newest.system]?.archive
         else { return }
+        guard let missing = archive.run(from: start).missing else {
+            guard let last = archive.segment(named: archived), archive.ends(before: last) else { return }
+            let problem: String = "the server has archived \(archived), but not into \(driver.source.description)"
+            return listing.problems.append("\(problem): check its archive_command, or repeat holdfast init")
+        }
         let evidence: String = "the WAL archive lacks \(archive.name(of: missing)), so no later time can be restored"
         listing.problems.append("\(evidence) until the next backup")
         listing.findings.append(
@@ -101,23 +108,30 @@ struct PgBackRestArchiving {
         let query: String = """
             SELECT (current_setting('archive_mode') <> 'off')::int, count(*) * pg_size_bytes(current_setting('wal_segment_size')),
                 extract(epoch FROM now() - coalesce(min(modification), now()))::bigint,
-                extract(epoch FROM now() - greatest(coalesce(min(modification), now()), (SELECT last_archived_time FROM pg_stat_archiver)))::bigint
+                extract(epoch FROM now() - greatest(coalesce(min(modification), now()), (SELECT last_archived_time FROM pg_stat_archiver)))::bigint,
+                (SELECT last_archived_wal FROM pg_stat_archiver)
             FROM pg_ls_archive_statusdir() WHERE name LIKE '%.ready'
             """
-        guard let row = try? await session.run(query).last?.split(separator: "|").compactMap({ Int64($0) }),
-            row.count == 4
-        else { return nil }
-        return Queue(isOn: row[0] == 1, bytes: row[1], age: .seconds(row[2]), pause: .seconds(row[3]))
+        guard let fields = try? await session.run(query).last?.fields(separatedBy: "|"), fields.count == 5 else {
+            return nil
+        }
+        let row: [Int64] = fields.prefix(4).compactMap { Int64($0) }
+        guard row.count == 4 else { return nil }
+        return Queue(
+            isOn: row[0] == 1,
+            bytes: row[1],
+            age: .seconds(row[2]),
+            pause: .seconds(row[3]),
+            archived: fields[4]
+        )
     }
 
     /// A server whose timeline the archive has left behind gets no new WAL: it would look like a second production.
-    ///
-    /// - Returns: whether the archiver has finished with the segment.
     private func archiveCurrentSegment(
         of server: ProductionServer,
         in session: SuperuserSession,
         unless timeline: Int
-    ) async -> Bool {
+    ) async {
         // An idle server switches only after a write, and replay stops at a time only if a commit follows it.
         let script: String = """
             SET synchronous_commit = local;
@@ -125,13 +139,12 @@ struct PgBackRestArchiving {
             SELECT pg_current_xact_id() WHERE :'newest';
             SELECT pg_walfile_name(pg_switch_wal()) WHERE :'newest'
             """
-        guard let segment = try? await session.run(script).last, WALArchive.isSegment(segment) else { return false }
+        guard let segment = try? await session.run(script).last, WALArchive.isSegment(segment) else { return }
         let mark: String = "\(server.files.data)/pg_wal/archive_status/\(segment).ready"
         let end: Instant = clock.instant + min((deadline - clock.instant) / 3, Self.maxPause + .seconds(2))
         while await DedicatedThread.run({ (try? server.files.exists(mark)) == true }) {
-            guard clock.instant < end, (try? await Task.sleep(for: .milliseconds(50))) != nil else { return false }
+            guard clock.instant < end, (try? await Task.sleep(for: .milliseconds(50))) != nil else { return }
         }
-        return true
     }
 
     /// An agent checks often, and each switch costs a file in the archive.

@@ -66,6 +66,9 @@ struct WALArchive: Hashable, Sendable {
         return segments.contains { $0.timeline == earlier && $0.number > fork.bytes / segmentBytes }
     }
 
+    /// Whether it has neither that segment nor a later one.
+    func ends(before segment: Segment) -> Bool { segments.allSatisfy { $0 < segment } }
+
     /// The first and the last segment of each timeline.
     var extents: [Int: ClosedRange<Segment>] {
         segments.reduce(into: [:]) { extents, segment in

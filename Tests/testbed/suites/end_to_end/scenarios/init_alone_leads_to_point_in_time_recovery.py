@@ -39,6 +39,7 @@ def run(laptop):
     the_last_second_is_restored(laptop, server)
     a_hanging_archiver_pages(laptop, server, pager)
     lost_storage_leaves_a_gap_and_a_new_backup(laptop, server, pager)
+    another_archive_command_fails_the_check(laptop, server)
     a_new_server_takes_over(laptop, server, kept)
     a_reinitialised_server_archives_again(laptop, server)
 
@@ -143,6 +144,17 @@ def a_hanging_archiver_pages(laptop, server, pager):
     expect(len(pager.pages) == 1, "the first check pages")
     laptop.do(f"kill -CONT {archiver}")
     wait_for("a passed check", lambda: tick(laptop).code == DONE)
+
+
+def another_archive_command_fails_the_check(laptop, server):
+    command = server.sql("SELECT quote_literal(current_setting('archive_command'))")
+    server.sql("ALTER SYSTEM SET archive_command = 'true'")
+    server.sql("SELECT pg_reload_conf()")
+    wait_for("a failed check", lambda: "check its archive_command" in tick(laptop).error)
+    server.sql(f"ALTER SYSTEM SET archive_command = {command}")
+    server.sql("SELECT pg_reload_conf()")
+    wait_for("a backup after the gap", lambda: "backup main: took" in tick(laptop).text)
+    tick(laptop).must_be(DONE)
 
 
 def lost_storage_leaves_a_gap_and_a_new_backup(laptop, server, pager):
