@@ -92,6 +92,15 @@ import Testing
         #expect(site.host.printed.text.contains("commit them or roll them back: lost"))
     }
 
+    @Test func preparedTransactionNeedsRoomInTheServer() async throws {
+        try site.shell("rm one")
+        try site.server.execute("BEGIN; CREATE TABLE pending (); PREPARE TRANSACTION 'lost'")
+        try site.backUp()
+        try await site.archive()
+        try site.server.execute("ALTER SYSTEM SET max_prepared_transactions = 0")
+        await site.expectRefusal("than max_prepared_transactions allows") { try await site.drill(site.backups()) }
+    }
+
     @Test func drillNamesAMissingSynchronousStandby() async throws {
         try site.server.execute("ALTER SYSTEM SET synchronous_standby_names = 'gone'", "SELECT pg_reload_conf()")
         await site.expectRefusal("would wait for a synchronous standby") {

@@ -25,9 +25,8 @@ struct StartupFiles {
     var missing: [String] {
         guard let main = mainFile else { return [] }
         guard exists(main) else { return [main] }
-        var (settings, needed): ([String: String], [String]) = ([:], [])
-        read(main, into: &settings, needing: &needed)
-        for (name, value) in Self.entries(in: systemSettings) { settings[name] = value }
+        var needed: [String] = []
+        let settings: [String: String] = settings(from: main, needing: &needed)
         func value(_ name: String, or standard: String = "") -> String {
             command.contains("\(name)=") ? "" : settings[name] ?? standard
         }
@@ -48,6 +47,21 @@ struct StartupFiles {
             }
         }
         return needed.filter { !$0.isEmpty }.map { Self.path($0, in: data) }.filter { !exists($0) }
+    }
+
+    /// How many prepared transactions the server will have room for; `nil` if that is unknown.
+    var maxPreparedTransactions: Int? {
+        let name: String = "max_prepared_transactions"
+        guard let main = mainFile, exists(main), !command.contains("\(name)=") else { return nil }
+        var files: [String] = []
+        return Int(settings(from: main, needing: &files)[name] ?? "0")
+    }
+
+    private func settings(from main: String, needing needed: inout [String]) -> [String: String] {
+        var settings: [String: String] = [:]
+        read(main, into: &settings, needing: &needed)
+        for (name, value) in Self.entries(in: systemSettings) { settings[name] = value }
+        return settings
     }
 
     /// `nil` if only the start command knows where it is.
@@ -169,6 +183,15 @@ extension SwitchPreflight {
         guard missing.isEmpty else {
             let remedy: String = "create what is missing as \(own.owner), with its directory; a switch keeps it"
             throw PortError(.rejected, "the server's configuration needs \(missing): \(remedy)")
+        }
+        if let limit = startup.maxPreparedTransactions,
+            try await session.holds("(SELECT count(*) > \(limit) FROM pg_prepared_xacts)")
+        {
+            let remedy: String = "raise it in the server's configuration, or choose another time"
+            throw PortError(
+                .rejected,
+                "the copy has more prepared transactions than max_prepared_transactions allows: \(remedy)"
+            )
         }
         guard copy.isTest else { return }
         (startup.systemSettings, startup.keepsHostFiles) = (copy.savedSettings, false)
