@@ -26,6 +26,9 @@ const char *const script_enclose = (const char[]){
 const char *const script_find_unfinished_drop = (const char[]){
 #embed "Files/find-unfinished-drop.sh" suffix(, 0)
 };
+const char *const script_graft = (const char[]){
+#embed "Files/graft.sh" suffix(, 0)
+};
 const char *const script_last_problem = (const char[]){
 #embed "Files/last-problem.sh" suffix(, 0)
 };

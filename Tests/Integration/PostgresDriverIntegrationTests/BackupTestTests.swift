@@ -34,9 +34,11 @@ import Testing
 
     private func place(_ name: String) -> String { "\(server.directory).\(name)" }
 
-    private func asPostgres(_ arguments: String...) throws {
+    @discardableResult
+    private func asPostgres(_ arguments: String...) throws -> String {
         let done = try Program(Self.asPostgres + arguments)
         try #require(done.status == 0, "\(done.output)")
+        return done.output
     }
 
     /// Makes a backup that was finished a while ago.
@@ -126,10 +128,12 @@ import Testing
         try server.execute("CREATE TABLESPACE space LOCATION '\(place("space"))'")
         try server.execute("CREATE TABLE users TABLESPACE space AS SELECT 7 AS number", "CHECKPOINT")
         try await archive()
-        try await expectFailure("Read-only file system", of: test())
-        try server.signal(SIGKILL)
-        let table = try FileManager.default.subpathsOfDirectory(atPath: place("space")).filter { $0.contains("/") }
-        #expect(!table.isEmpty, "its files are still there")
+        try server.execute("UPDATE users SET number = 8", "CHECKPOINT")
+        let files = #"find "$0" -type f -printf '%i %T@ %s %p\n' | sort"#
+        let before = try asPostgres("sh", "-c", files, place("space"))
+        try await test("SELECT number = 7 FROM users")()
+        #expect(try asPostgres("sh", "-c", files, place("space")) == before && !before.isEmpty)
+        try expectNothingLeft()
     }
 
     @Test func damagedBackupFailsTheTest() async throws {

@@ -95,6 +95,27 @@ import Testing
         #expect(try site.orders() == "101")
     }
 
+    @Test(arguments: [true, false]) func tablespacesYoungerThanTheBackupAreRestored(areLost: Bool) async throws {
+        let backups = try site.backups()
+        try site.backUp()
+        for name in ["one", "two"] {
+            try site.shell("mkdir -p '\(site.path("disks"))/\(name) disk'")
+            try server.execute("CREATE TABLESPACE \(name) LOCATION '\(site.path("disks"))/\(name) disk'")
+            try server.execute("ALTER TABLE orders SET TABLESPACE \(name)")
+        }
+        let time = try await site.order()
+        try await site.order()
+        try await site.archive()
+        if areLost { try site.shell(#"pg_ctl -m immediate stop; rm -r "$PGDATA" "$PGDATA.disks""#) }
+        let copy = try await site.restore(backups, to: .time(time))
+        _ = try await backups.switchOver(to: copy, site.context())
+        #expect(try site.orders() == "101")
+        guard !areLost else { return }
+        try server.execute("TRUNCATE orders", "CHECKPOINT")
+        _ = try await backups.undoSwitch(to: copy, site.context())
+        #expect(try site.orders() == "102")
+    }
+
     @Test func interruptedSwitchAndUndoFinishWhenRepeated() async throws {
         let (backups, broken) = (try site.backups(), try site.backups(start: ["false"]))
         try site.backUp()

@@ -9,6 +9,7 @@ extern const char *_Nonnull const script_copy_old_data;
 extern const char *_Nonnull const script_decrypt_wal;
 extern const char *_Nonnull const script_enclose;
 extern const char *_Nonnull const script_find_unfinished_drop;
+extern const char *_Nonnull const script_graft;
 extern const char *_Nonnull const script_last_problem;
 extern const char *_Nonnull const script_list_files;
 extern const char *_Nonnull const script_logged_failures;

@@ -68,15 +68,19 @@ struct ScratchPrograms: Sendable {
     var isUrgent: Bool = false
     /// If not, only the permissions of the user confine them.
     var isIsolated: Bool = true
+    /// Parts of `directory` that they see at other paths, and can write to there.
+    var grafts: [Graft] = []
+
+    typealias Graft = (directory: String, path: String)
 
     /// Whether the kernel lets this process isolate programs.
     static var areNamespacesAllowed: Bool {
-        get async { await end(of: Command(unshare + ["--net", "true"])).0 != .exited(1) }
+        get async { await end(of: Command(unshare(asRoot: geteuid() == 0) + ["--net", "true"])).0 != .exited(1) }
     }
 
     /// An ordinary user may mount only in a user namespace (user_namespaces(7)).
-    private static var unshare: [String] {
-        ["unshare", "--mount"] + (geteuid() == 0 ? [] : ["--map-current-user", "--keep-caps"])
+    private static func unshare(asRoot: Bool) -> [String] {
+        ["unshare", "--mount"] + (asRoot ? [] : ["--map-current-user", "--keep-caps"])
     }
 
     /// The command that runs a program in this way, in the directory; it ends with this process. `hasNetwork` is for a
@@ -88,11 +92,18 @@ struct ScratchPrograms: Sendable {
             throw PortError(.rejected, "there is no user \(user) on this host")
         }
         let environment = account.environment.merging(Command.plainLocale) { $1 }
-        let namespaces: [String] = Self.unshare + (hasNetwork ? [] : ["--net"])
+        // Root must not mount anything at a path that the user has chosen.
+        let isRoot: Bool = geteuid() == 0 && grafts.isEmpty
+        let change: [String] = account.id == geteuid() ? [] : account.setpriv
+        let namespaces: [String] = (isRoot ? [] : change) + Self.unshare(asRoot: isRoot) + (hasNetwork ? [] : ["--net"])
         let priority: [String] = isUrgent ? Self.ordinary : Self.modest
         let entry: [String] = isIsolated ? namespaces + Self.enclosed : ["env", "--chdir"]
-        let enclosed: [String] = Command.withoutSecrets + priority + entry + [directory]
-        let unprivileged: [String] = account.id == geteuid() ? ["setpriv", "--inh-caps=-all", "--"] : account.setpriv
+        let mounts: [String] = grafts.flatMap {
+            ["sh", "-c", String(cString: script_graft), "sh", $0.directory, $0.path]
+        }
+        let enclosed: [String] = Command.withoutSecrets + priority + entry + [directory] + mounts
+        let unprivileged: [String] =
+            change.isEmpty || isIsolated && !isRoot ? ["setpriv", "--inh-caps=-all", "--"] : change
         return Command(enclosed + unprivileged + Command.endingWithThis + arguments, environment: environment)
     }
 

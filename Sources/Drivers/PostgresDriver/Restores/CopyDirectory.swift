@@ -218,9 +218,13 @@ struct CopyDirectory: Sendable {
     }
 
     /// The server while it is restored. It ends with this process, and ``serve()`` makes its files durable.
-    func temporaryServer(_ settings: [String: String], hasNetwork: Bool = false) throws(PortError) -> ScratchServer {
+    func temporaryServer(_ settings: [String: String], hasNetwork: Bool = false, grafts: [ScratchPrograms.Graft] = [])
+        throws(PortError) -> ScratchServer
+    {
+        var programs: ScratchPrograms = enclosed
+        programs.grafts = grafts
         let server: [String] = [program("postgres"), "-D", path, "-c", "fsync=off"]
-        return ScratchServer(command: try enclosed.command(server + settings.asServerOptions, hasNetwork: hasNetwork))
+        return ScratchServer(command: try programs.command(server + settings.asServerOptions, hasNetwork: hasNetwork))
     }
 
     func removeDownloads() async throws(PortError) {

@@ -92,16 +92,26 @@ struct WALReplay: Sendable {
         let newest = max(wal.newestTimeline, model?.timeline ?? 1)
         try await Timelines(data: copy.data, owner: copy.owner).reserve(after: timeline, through: newest)
         var stop = earlierStop ?? stopSettings
+        var tablespaces = NewTablespaces(of: copy)
         while true {
             var settings = Timelines.settings(like: model ?? control)
             let prepared = [control, model].compactMap { $0?.minSettings[Self.prepared] }.max() ?? 0
             settings[Self.prepared] = "\(prepared)"
             try await copy.configure(settings)
             do throws(PortError) {
-                return try await replay(in: copy, until: stop, hasNetwork: source is PgBackRestRepository, then: verify)
+                let content: CopyDirectory.Content = try await replay(
+                    in: copy,
+                    until: stop,
+                    hasNetwork: source is PgBackRestRepository,
+                    grafts: tablespaces.grafts,
+                    then: verify
+                )
+                try await tablespaces.relink()
+                return content
             } catch {
                 guard !Task.isCancelled, let now = try? await copy.control(), now.isStandby else { throw error }
                 control = now
+                if tablespaces.add(from: error) { continue }
                 // The setting was raised after the backup.
                 if now.minSettings[Self.prepared, default: 0] > prepared { continue }
                 // The last commit was during the backup.
@@ -123,6 +133,7 @@ struct WALReplay: Sendable {
         in copy: CopyDirectory,
         until stop: [String: String],
         hasNetwork: Bool,
+        grafts: [ScratchPrograms.Graft],
         then verify: CopyDirectory.Verification
     ) async throws(PortError) -> CopyDirectory.Content {
         let settings = stop.merging([
@@ -133,7 +144,8 @@ struct WALReplay: Sendable {
             segments(before: TextFile.value("\(copy.path)/replaying").flatMap { archive?.segment(named: $0) })
         }
         let database = copy.definition.queried
-        return try await copy.temporaryServer(settings, hasNetwork: hasNetwork).run { () async throws(PortError) in
+        return try await copy.temporaryServer(settings, hasNetwork: hasNetwork, grafts: grafts).run {
+            () async throws(PortError) in
             let session: SuperuserSession = await copy.session.usingFirstOpen(of: [database, "postgres"])
             let replay = try await copy.ask(session.database) { server throws(PostgresFailure) in try server.replay() }
             var content = CopyDirectory.Content(database: database, lastCommit: replay.lastCommit)
