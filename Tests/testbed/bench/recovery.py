@@ -78,7 +78,15 @@ SETUPS = {
          "pg_restore -j": PG_RESTORE},
         TIDY_POSTGRES, f"as pg_dump --format=custom --compress=0 shop | {RESTIC} backup --stdin"),
     "pg_dump": Setup(
-        POSTGRES + CREATE_POSTGRES, "--dumps", PREPARE_POSTGRES, WRITE_POSTGRES, {"pg_restore -j": PG_RESTORE}, TIDY_POSTGRES),
+        POSTGRES + CREATE_POSTGRES, "--dumps", f"""
+        {PREPARE_POSTGRES}
+        as pg_dump --format=custom --compress=0 --file=$D.dump shop; {RESTIC} init; {RESTIC} backup $D.dump; rm $D.dump
+        """, WRITE_POSTGRES,
+        {"restic, pg_restore -j": f"""
+            {RESTIC} dump latest $D.dump >$D.dump; sql 'CREATE DATABASE manual' postgres
+            as pg_restore --jobs=$(nproc) --dbname=manual $D.dump; as vacuumdb --analyze-only --jobs=$(nproc) manual; rm $D.dump""",
+         "pg_restore -j": PG_RESTORE},
+        TIDY_POSTGRES),
     "mariadb": Setup(
         MARIADB + """
         printf '%s\\n' '[mysqld]' datadir=$D innodb_buffer_pool_size=1G innodb_log_file_size=256M >/etc/mysql/mariadb.conf.d/60-bench.cnf
@@ -204,9 +212,9 @@ def report(facts: dict[str, Any]) -> None:
     for name, result in facts["setups"].items():
         print(f"{name}, {facts['size_mb']} MB; Holdfast's memory peaks at {result['peak_mb']} MB")
         for contender, seconds in result["seconds"].items():
-            print(f"  {contender:20}{seconds:7.1f} s")
+            print(f"  {contender:24}{seconds:7.1f} s")
         for contender, seconds in result.get("cpu_per_hour", {}).items():
-            print(f"  {contender:20}{seconds:7} CPU seconds an hour")
+            print(f"  {contender:24}{seconds:7} CPU seconds an hour")
 
 
 def main() -> None:
