@@ -110,6 +110,18 @@ import Testing
         #expect(found.sorted() == ["values-altered:shop.public.across", "values-altered:shop.public.down"])
     }
 
+    /// Backups store it, so another digest needs another dialect.
+    @Test func digestOfARowStaysTheSame() async throws {
+        try site.sql(
+            """
+            DROP TABLE a, z; CREATE TABLE t AS SELECT 1::int2 a, 2 b, 3::int8 c, 'd' d, 'e'::char(2) e, true f, bytea 'g' g,
+                date '2026-01-01' h, timestamptz '2026-01-01Z' i, md5('j')::uuid j, 1.50 k, NULL::int l
+            """
+        )
+        let rows = try await site.dump().entries.filter { $0.kind == .rows }.map { "\($0.digest) \($0.dialect)" }
+        #expect(rows == ["3745640584375401129 -"])
+    }
+
     @Test func lastColumnOfTheWidestTableCounts() async throws {
         let columns = (1000..<2600).map { "c\($0) int DEFAULT 1" }.joined(separator: ", ")
         try site.sql("CREATE TABLE wide (\(columns)); INSERT INTO wide DEFAULT VALUES; CREATE TABLE bare ()")
