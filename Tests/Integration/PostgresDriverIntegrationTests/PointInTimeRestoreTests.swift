@@ -98,9 +98,9 @@ import Testing
     @Test(arguments: [true, false]) func tablespacesYoungerThanTheBackupAreRestored(areLost: Bool) async throws {
         let backups = try site.backups()
         try site.backUp()
-        for name in ["one", "two"] {
-            try site.shell("mkdir -p '\(site.path("disks"))/\(name) disk'")
-            try server.execute("CREATE TABLESPACE \(name) LOCATION '\(site.path("disks"))/\(name) disk'")
+        for (name, path) in [("one", "/a disk/inner"), ("two", "/other"), ("three", "/a disk")] {
+            try site.shell("mkdir -p '\(site.path("disks"))\(path)'")
+            try server.execute("CREATE TABLESPACE \(name) LOCATION '\(site.path("disks"))\(path)'")
             try server.execute("ALTER TABLE orders SET TABLESPACE \(name)")
         }
         let time = try await site.order()

@@ -19,6 +19,8 @@ struct NewTablespaces: Sendable {
         else { return false }
         copy.print("the WAL creates a tablespace in \(path): restoring it in \(copy.tablespaces)")
         grafts.append(("\(copy.tablespaces)/new-\(grafts.count + 1)", path))
+        // A parent would hide its children.
+        grafts.sort { $0.path < $1.path }
         return true
     }
 
@@ -27,6 +29,13 @@ struct NewTablespaces: Sendable {
         let script: String =
             #"for link in "$1"/pg_tblspc/*; do [ "$(readlink "$link")" != "$2" ] || ln -sfT "$3" "$link"; done"#
         for graft in grafts { try await copy.owner.shell(script, copy.data, graft.path, graft.directory) }
+        guard !grafts.isEmpty else { return }
+        let check: String = #"""
+            for link in "$1"/data/pg_tblspc/*; do
+                case $(realpath -m "$link") in "$(realpath "$1")"/*) ;; *) echo "$link leads out of the copy; choose an earlier time"; exit 1 ;; esac
+            done
+            """#
+        try await copy.owner.shell(check, copy.path)
     }
 
     /// Each adds a script to the server's command line.
