@@ -139,10 +139,20 @@ struct MySQLPhysicalTests {
                 "UPDATE carts SET id = 2; CREATE EVENT tidy ON SCHEDULE EVERY 1 DAY DO DELETE FROM carts"
             )
             try await host.sql("REPAIR LOCAL TABLE torn")
+            try await host.sql(
+                """
+                CREATE TABLE `keyed` (uuid uuid DEFAULT uuid()); ALTER TABLE keyed ADD INDEX uuid (uuid);
+                CREATE TABLE `later` AS SELECT 1 AS id; alter table `later` add column u uuid not null default UUID()
+                """
+            )
             try await host.succeed("take --log")
             let drill = await host.attempt("test")
             #expect(drill.end != .exited(0))
-            for name in ["values-altered:shop.torn", "values-altered:shop.tidy", "rows-omitted:shop.carts"] {
+            #expect(!drill.text.contains("shop.keyed"))
+            for name in [
+                "values-altered:shop.later", "values-altered:shop.torn", "values-altered:shop.tidy",
+                "rows-omitted:shop.carts",
+            ] {
                 #expect(drill.text.contains(name), "\(drill.text)")
             }
         }

@@ -41,7 +41,11 @@ struct LogReplay {
             }
             if let failure { throw PortError(.rejected, failure) }
         }
-        if !flavor.isMariaDB { try await server.rows(change(to: first, at: BinaryLogFile.start)) }
+        if flavor.isMariaDB {
+            try await reportVolatileColumns(in: needed, from: offset)
+        } else {
+            try await server.rows(change(to: first, at: BinaryLogFile.start))
+        }
         let sizes: [Int?] = needed.map { OpenFile(at: $0)?.size }
         try await install(needed)
         let disabled: [String] = try await disabledEvents(on: server)
@@ -59,6 +63,31 @@ struct LogReplay {
         }
         try await server.rows("STOP \(replica); RESET \(replica) ALL; DROP USER \(Self.account)@localhost")
         try await copy.process.stop()
+    }
+
+    private func reportVolatileColumns(in files: [String], from offset: Int) async throws(PortError) {
+        let found: Result<[String], PortError> = await DedicatedThread.run {
+            Result { () throws(PortError) in
+                var tables: [String] = []
+                for (index, path) in files.enumerated() {
+                    tables += try BinaryLogFile(path: path).tablesWithVolatileColumns(
+                        from: index == 0 ? offset : BinaryLogFile.start
+                    )
+                }
+                return tables
+            }
+        }
+        let findings: [RecoveryFinding] = try found.get().map { table in
+            let evidence: String =
+                "since the backup, \(table) has gained a column that the log fills with other values, as from uuid()"
+            return RecoveryFinding(
+                .valuesAltered,
+                table,
+                evidence,
+                remedy: "take a new backup, or choose an earlier time"
+            )
+        }
+        findings.bounded.forEach(context.report)
     }
 
     private func staged(_ file: String) -> String { "\(copy.process.runDirectory)/\(file.lastPathPart)" }
