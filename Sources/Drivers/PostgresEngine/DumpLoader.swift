@@ -116,7 +116,8 @@ package struct DumpLoader: Sendable {
     }
 
     private func loadArchive(_ survey: Survey, jobs: Int) async throws(PortError) {
-        let skipsViews: Bool = skipsBrokenViews && !omitsRows && survey.marks.contains(.views)
+        // Even with --schema-only, pg_restore refreshes materialized views, whose queries may need rows.
+        let skipsViews: Bool = (skipsBrokenViews || omitsRows) && survey.marks.contains(.views)
         // A new database has the schema `public` already, so only its owner is restored.
         let omitted: [String] = [
             (survey.marks.contains(.publicSchema), "SCHEMA - public "), (skipsViews, Self.views),
@@ -146,7 +147,7 @@ package struct DumpLoader: Sendable {
         }
         let client: String = "\(Self.psql) \(survey.lacksLocale ? target : "\(admin) -f connects")"
         if survey.marks.contains(.publicSchema) { try await run("\(client) -f public") }
-        guard skipsViews else { return }
+        guard skipsViews, !omitsRows else { return }
         try await run("pg_restore --list \(file) | sed -n '/^[0-9; ]* \(Self.views)/p' >list")
         try await run("pg_restore --use-list=list --file=- \(file) | \(filter(["lenient": true])) | \(client) -f -")
     }

@@ -94,6 +94,15 @@ import Testing
         try await run(.discard(deletesKeptData: true), backups)
     }
 
+    @Test func viewThatNeedsRowsIsRestored() async throws {
+        try site.sql("CREATE MATERIALIZED VIEW share AS SELECT 200 / count(*) AS n FROM sales.orders")
+        let backups = try await damaged()
+        try await run(.restore(options()), backups)
+        #expect(try staged() != "")
+        try await run(.switchOver, backups)
+        #expect(try site.sql("TABLE share") == "2")
+    }
+
     @Test func queryCannotActAsTheSuperuser() async throws {
         let backups = try await damaged()
         let query = "SELECT set_config('session_authorization', 'postgres', false) = 'postgres'"
