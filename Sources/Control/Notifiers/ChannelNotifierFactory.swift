@@ -33,6 +33,9 @@ package struct ChannelNotifierFactory: NotifierFactory {
         case .slack where channel.with["token_file"] != nil:
             return try SlackThreadNotifier(channel.with, of: place, over: web, receipts)
         case .slack: return try SlackNotifier(channel.with, of: place, over: web)
+        case .discord: return try ChatNotifier<DiscordMessage>(channel.with, of: place, over: web)
+        case .teams: return try ChatNotifier<TeamsMessage>(channel.with, of: place, over: web)
+        case .ntfy: return try ChatNotifier<NtfyMessage>(channel.with, of: place, over: web)
         case .statusPage: return try StatusPageNotifier(channel.with, of: place, over: web)
         case .mastodon: return try MastodonNotifier(channel.with, of: place, over: web)
         case .email: return try EmailNotifier(channel.with, of: place, deferred)

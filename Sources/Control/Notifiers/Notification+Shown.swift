@@ -24,3 +24,14 @@ extension Notification {
     /// Space for the line that counts the omitted ones.
     private static let omissionNoteLength = 60
 }
+
+extension Notification.Severity {
+    var sign: String {
+        switch self {
+        case .page: "🚨"
+        case .acknowledged: "👀"
+        case .note: "ℹ️"
+        case .resolved: "✅"
+        }
+    }
+}

@@ -72,14 +72,3 @@ struct SlackText: Encodable {
     private static let maxHeaderLength = 150
     private static let maxTextLength = 3000
 }
-
-extension Notification.Severity {
-    fileprivate var sign: String {
-        switch self {
-        case .page: "🚨"
-        case .acknowledged: "👀"
-        case .note: "ℹ️"
-        case .resolved: "✅"
-        }
-    }
-}

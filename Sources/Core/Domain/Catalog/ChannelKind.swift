@@ -3,6 +3,9 @@ package enum ChannelKind: String, Kind {
     case webhook
     case pagerDuty = "pagerduty"
     case slack
+    case discord
+    case teams
+    case ntfy
     case email
     case statusPage = "statuspage"
     case mastodon
@@ -15,6 +18,9 @@ package enum ChannelKind: String, Kind {
         case .webhook: Self.webhookEntry
         case .pagerDuty: Self.pagerDutyEntry
         case .slack: Self.slackEntry
+        case .discord: Self.chatEntry("Posts to a Discord channel.", "the URL of the channel's webhook")
+        case .teams: Self.chatEntry("Posts a card to Microsoft Teams.", "the URL of a workflow's webhook")
+        case .ntfy: Self.chatEntry("Publishes to an ntfy topic.", "the topic's URL", .credentialsFile)
         case .email: Self.emailEntry
         case .statusPage: Self.statusPageEntry
         case .mastodon: Self.mastodonEntry
@@ -26,7 +32,7 @@ package enum ChannelKind: String, Kind {
     package var isPublic: Bool {
         switch self {
         case .statusPage, .mastodon: true
-        case .webhook, .pagerDuty, .slack, .email, .log: false
+        case .webhook, .pagerDuty, .slack, .discord, .teams, .ntfy, .email, .log: false
         }
     }
 
@@ -92,6 +98,16 @@ package enum ChannelKind: String, Kind {
         alternatives: [["url_file"], ["token_file", "channel"]],
         actsOutside: true
     )
+
+    /// Whoever knows such a URL can post to it, so it is never in the plan.
+    private static func chatEntry(_ meaning: String, _ url: String, _ others: ParameterDescription...) -> CatalogEntry {
+        CatalogEntry(
+            meaning: meaning,
+            parameters: [.required("url_file", .file, "\(url), in one line")] + others
+                + [.optional("timeout", .duration, "per request; default: 10s")],
+            actsOutside: true
+        )
+    }
 
     private static let emailEntry = CatalogEntry(
         meaning: "Sends an e-mail. It needs curl on the controllers' hosts.",

@@ -92,7 +92,12 @@ struct ApplicationOptions: ParsableArguments {
     )
     var dnsKey: String?
 
-    @Option(help: ArgumentHelp("The webhook that receives alerts.", valueName: "url"))
+    @Option(
+        help: ArgumentHelp(
+            "Where alerts go: a webhook of Slack, Discord, Teams or your own, or an ntfy topic.",
+            valueName: "url"
+        )
+    )
     var alerts: String?
 
     @Option(

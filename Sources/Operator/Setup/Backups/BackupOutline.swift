@@ -206,7 +206,8 @@ extension BackupOutline {
         lines += ["drills:", "  \(Self.drill): {scenario: restore-test, every: 7d}"]
         let url: String = "url: \(FlowYAML.quoted(webhook?.url ?? "https://alerts.example.com/holdfast"))"
         let parameter: String = webhook?.isSecret == true ? "url_file: \(FlowYAML.quoted(path("alerts.url")))" : url
-        let channels: String = "communications: {channels: {on-call: {uses: webhook, with: {\(parameter)}}}}"
+        let channels: String =
+            "communications: {channels: {on-call: {uses: \((webhook?.kind ?? .webhook).rawValue), with: {\(parameter)}}}}"
         lines.append(webhook == nil ? "# \(channels)" : channels)
         return lines.joined(separator: "\n") + "\n"
     }

@@ -1,4 +1,5 @@
 import Client
+import Domain
 import Runbook
 
 /// The webhook of `holdfast init --alerts`. Every viewer can read plans, so a URL that contains a key goes into a file
@@ -17,7 +18,18 @@ struct AlertWebhook {
     /// The commands for the bundle of each controller.
     var commands: [String] { isSecret ? [HostBundle.put(file, url, owner: "holdfast")] : [] }
 
-    var isSecret: Bool { SecretURL.containsKey(url) }
+    var isSecret: Bool { kind != .webhook || SecretURL.containsKey(url) }
+
+    /// These services refuse Holdfast's own JSON, or show it as it is.
+    var kind: ChannelKind {
+        let host: String = WebAddress(url)?.host ?? ""
+        let domains: KeyValuePairs<String, ChannelKind> = [
+            "hooks.slack.com": .slack, "discord.com": .discord, "discordapp.com": .discord, "logic.azure.com": .teams,
+            "api.powerplatform.com": .teams, "webhook.office.com": .teams,
+        ]
+        return domains.first { ".\(host)".hasSuffix(".\($0.key)") }?.value
+            ?? (host.hasPrefix("ntfy.") ? .ntfy : .webhook)
+    }
 
     var file: String { "\(prefix)alerts.url" }
 }

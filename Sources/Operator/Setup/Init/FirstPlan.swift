@@ -308,7 +308,8 @@ struct FirstPlan {
 
     private static func channels(_ outline: ApplicationOutline) throws(CommandFailure) -> String {
         let webhook = AlertWebhook(url: outline.alerts ?? "https://alerts.example.com/holdfast", prefix: outline.prefix)
-        let section = "communications: {channels: {on-call: {uses: webhook, with: {\(try webhook.parameter)}}}}\n"
+        let section =
+            "communications: {channels: {on-call: {uses: \(webhook.kind.rawValue), with: {\(try webhook.parameter)}}}}\n"
         return outline.alerts == nil ? "# Who is notified, by a POST to this URL:\n# \(section)" : section
     }
 }
