@@ -131,7 +131,7 @@ struct TakeTests {
         try configure("")
         let agent = #""$(dirname "$(readlink /proc/$PPID/exe)")/holdfast-agent""#
         try await host.sh(
-            "RESTIC_PASSWORD_COMMAND=false RESTIC_REPOSITORY_FILE=other \(agent) backup take main --init --config agent.yaml"
+            "RESTIC_PASSWORD_COMMAND=false RESTIC_REPOSITORY_FILE=other RESTIC_HOST=other RESTIC_COMPRESSION=wrong \(agent) backup take main --init --config agent.yaml"
         )
         #expect(try await judge().points.count == 1)
     }

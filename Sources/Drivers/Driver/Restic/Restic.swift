@@ -43,15 +43,17 @@ package struct Restic: Sendable, CustomStringConvertible {
         "MINIO_ROOT_USER", "MINIO_ROOT_PASSWORD", "MINIO_ACCESS_KEY", "MINIO_SECRET_KEY",
     ]
 
+    /// An operator's shell may have them for another job. Only those that lead to the storage or the cache are inherited.
+    private static let foreignVariables: [String] = ProcessInfo.processInfo.environment.keys.filter {
+        $0.hasPrefix("RESTIC_") && $0.wholeMatch(of: #/RESTIC_(?:CACHE_DIR|CACERT|TLS_CLIENT_CERT|REST_\w+)/#) == nil
+    }
+
     /// The location may contain a password, so it is not an argument. Without a lock, read access is enough.
     package func command(_ arguments: [String], locks: Bool = false) -> Command {
         var environment: [String: String] = storageVariables
         environment["RESTIC_REPOSITORY"] = definition.repository
         environment["RESTIC_PASSWORD_FILE"] = definition.passwordFile.path
-        // restic refuses these beside the above, and an operator's shell may have them.
-        for key in ["RESTIC_PASSWORD_COMMAND", "RESTIC_REPOSITORY_FILE"] where getenv(key) != nil {
-            environment[key] = ""
-        }
+        for key in Self.foreignVariables where environment[key] == nil { environment[key] = "" }
         // A system service has no home directory.
         if ["HOME", "XDG_CACHE_HOME", "RESTIC_CACHE_DIR"].allSatisfy({ getenv($0) == nil && environment[$0] == nil }) {
             environment["RESTIC_CACHE_DIR"] = "/var/cache/restic"
