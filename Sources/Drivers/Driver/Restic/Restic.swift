@@ -65,7 +65,10 @@ package struct Restic: Sendable, CustomStringConvertible {
     package func snapshots<Snapshot: Decodable>(_ filters: [String], within limit: Duration) async throws(PortError)
         -> (found: [Snapshot], isWhole: Bool)
     {
-        try await list(["snapshots", "--json"] + filters, within: limit)
+        // Each snapshot that is not cached costs a request, and by default only five run at once.
+        let backEnd: Substring? = definition.repository.prefixMatch(of: #/(s3|rest|b2|azure|gs|swift|rclone|sftp):/#)?.1
+        let options: [String] = backEnd.map { ["--option=\($0).connections=32"] } ?? []
+        return try await list(["snapshots", "--json"] + filters + options, within: limit)
     }
 
     /// The newest snapshot could be of a staging host.
