@@ -26,6 +26,9 @@ struct TakeTests {
         try host.configure("{files: {path: data, restic: \(repository(name))}, take: {\(take)}}")
     }
 
+    /// For a shell.
+    static let agent = #""$(dirname "$(readlink /proc/$PPID/exe)")/holdfast-agent""#
+
     func restic(_ name: String) -> String { "restic --no-cache -r \(name) -p password" }
 
     func take(_ options: String = "") async throws -> String {
@@ -102,6 +105,14 @@ struct TakeTests {
         #expect(try await judge().points.map(\.backup) == [first, second, third])
     }
 
+    @Test func backupFromAFastClockIsNotTheLatest() async throws {
+        try configure("")
+        let first = try await take("--init")
+        try await host.sh("faketime -f +200 \(Self.agent) backup take main --config agent.yaml")
+        let last = try await take()
+        #expect(try await judge().points.map(\.backup) == [first, last])
+    }
+
     @Test func anotherPlansCopyIsLeftAlone() async throws {
         let settings = "retention: {daily: 1}, copies: [\(repository("shared"))]"
         try configure(settings)
@@ -129,9 +140,8 @@ struct TakeTests {
 
     @Test func resticSettingsOfTheShellAreIgnored() async throws {
         try configure("")
-        let agent = #""$(dirname "$(readlink /proc/$PPID/exe)")/holdfast-agent""#
         try await host.sh(
-            "RESTIC_PASSWORD_COMMAND=false RESTIC_REPOSITORY_FILE=other RESTIC_HOST=other RESTIC_COMPRESSION=wrong \(agent) backup take main --init --config agent.yaml"
+            "RESTIC_PASSWORD_COMMAND=false RESTIC_REPOSITORY_FILE=other RESTIC_HOST=other RESTIC_COMPRESSION=wrong \(Self.agent) backup take main --init --config agent.yaml"
         )
         #expect(try await judge().points.count == 1)
     }

@@ -36,6 +36,8 @@ package struct ResticBackup: Sendable {
     let snapshots: [Snapshot]
     /// Whether it was taken after the first backup of its author's successor.
     var isStale: Bool = false
+    /// Whether its time contradicts the order in which the backups were taken.
+    var isMisdated: Bool = false
 
     /// An altered snapshot counts only if its original is gone.
     package var parts: [Snapshot] {
@@ -50,8 +52,14 @@ package struct ResticBackup: Sendable {
 
     /// Why it is suspect.
     package var doubt: String? {
-        parts.first { isAltered($0) }.map { "restic rewrite or repair has changed its snapshot \($0.id.prefix(8))" }
+        if isMisdated { return "its time contradicts the order of the backups, so the clock of its host was wrong" }
+        return parts.first { isAltered($0) }.map {
+            "restic rewrite or repair has changed its snapshot \($0.id.prefix(8))"
+        }
     }
+
+    /// Its place among the backups of its set, whatever the clock said; `nil` for those of 0.1.0.
+    var sequence: UInt64? { self["sequence"].flatMap { UInt64($0) } }
 
     /// For the manifest: with `--forget`, restic does not tag the snapshots that it alters.
     var trees: String { parts.map(\.shortTree).joined(separator: "+") }
@@ -186,6 +194,9 @@ extension Restic {
             guard let rank = backups[index].author?.rank else { continue }
             if rank < highest { backups[index].isStale = true } else { highest = rank }
         }
+        let ordered: [Int] = backups.indices.filter { backups[$0].point != nil }
+            .compactMap { index in backups[index].sequence.map { ($0, index) } }.sorted(by: <).map(\.1)
+        for place in ordered.map({ backups[$0].start }).misdated { backups[ordered[place]].isMisdated = true }
         return backups
     }
 

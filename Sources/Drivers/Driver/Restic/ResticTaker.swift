@@ -125,6 +125,7 @@ package struct ResticTaker: BackupTaker {
         (facts["author"], facts["epoch"], facts["takeovers"]) = (author.id, "\(author.epoch)", "\(author.takeovers)")
         facts["origin"] = source.origin
         let here: [ResticBackup] = try await backups(in: own)
+        facts["sequence"] = "\((here.compactMap(\.sequence).max() ?? 0) &+ 1)"
         facts["first_author"] = await firstAuthor(among: here) ?? author.id
         guard let saved = here.first(where: { $0.name == label }), saved.parts.count >= parts
         else {
