@@ -260,7 +260,7 @@ extension Recovery {
                     return PlannedDrill(
                         application: state.plan.application,
                         drill: drill,
-                        history: history,
+                        history: history.corrected(for: drill, at: now.wall),
                         length: bound?.longest ?? .zero,
                         requiresApproval: drill.approval ?? moves
                     )

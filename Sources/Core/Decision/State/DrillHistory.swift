@@ -85,6 +85,16 @@ package struct DrillHistory: Hashable, Sendable {
         postponedAt = time
     }
 
+    /// Times that are more than one interval ahead come from a wrong clock, and count as long past.
+    func corrected(for drill: Drill, at now: Timestamp) -> DrillHistory {
+        func correct(_ time: Timestamp) -> Timestamp { time - now > drill.every ? now - drill.every * 2 : time }
+        var history: DrillHistory = self
+        history.plannedAt = correct(plannedAt)
+        (history.succeededAt, history.postponedAt) = (succeededAt.map(correct), postponedAt.map(correct))
+        if let last { history.last?.beganAt = correct(last.beganAt) }
+        return history
+    }
+
     /// When the next run may begin. An aborted run proves nothing and is repeated early, but not at once, because the
     /// drill itself may have caused the fault that aborted it.
     func dueAt(_ drill: Drill) -> Timestamp {
