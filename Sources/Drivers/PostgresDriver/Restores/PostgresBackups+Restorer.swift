@@ -402,9 +402,12 @@ extension PostgresBackups: Restorer {
     private func directory(beside server: ReplacedServer?, _ context: StepContext) throws(PortError) -> CopyDirectory {
         let definition = try requireDefinition()
         let prefix = server.map { "\($0.production.copies)/" } ?? "\(definition.scratchPath)/holdfast-copy-"
+        // All plans of a host share the default, and `init` gives their backups the same name.
+        let plan: String =
+            definition.scratch == nil ? "-\(String(context.directories.restores.fingerprint, radix: 36))" : ""
         return CopyDirectory(
             path: context.isTest
-                ? "\(definition.scratchPath)/holdfast-restore-\(name)" : "\(prefix)\(name)+\(context.copy)",
+                ? "\(definition.scratchPath)/holdfast-restore-\(name)\(plan)" : "\(prefix)\(name)+\(context.copy)",
             backups: name,
             definition: definition,
             isTest: context.isTest,
