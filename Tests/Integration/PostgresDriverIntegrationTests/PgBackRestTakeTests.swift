@@ -281,7 +281,7 @@ import Testing
                 case "sign": _ = try await taker.take(as: author, site.context(), confirm: strikeLate)
                 case "backup": _ = try await taker.take(as: author, site.context(), confirm: confirm)
                 case "copy": try await taker.copy(as: author, site.context())
-                default: _ = try await taker.expire([here[0]], withMaintenance: true, site.context())
+                default: _ = try await taker.expire([here[0]], withMaintenance: true, patience: .zero, site.context())
                 }
             }
             try site.shell("chmod 750 disk/all; rm -f disk/filler; cp sound.conf all.conf")

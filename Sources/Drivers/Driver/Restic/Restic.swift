@@ -104,10 +104,12 @@ package struct Restic: Sendable, CustomStringConvertible {
     }
 
     /// Runs a command that locks the repository.
-    func run(_ arguments: [String], environment: [String: String] = [:]) async throws(PortError) {
+    func run(_ arguments: [String], environment: [String: String] = [:], patience: Duration = .zero)
+        async throws(PortError)
+    {
         var command: Command = command(arguments, locks: true)
         command.environment.merge(environment) { own, _ in own }
-        try await clearingStaleLocks { () async throws(PortError) in
+        try await clearingStaleLocks(patience: patience) { () async throws(PortError) in
             _ = try await BackupTool(command, named: "restic \(arguments[0])").limitingResticRetries.output(atMost: 0)
         }
     }

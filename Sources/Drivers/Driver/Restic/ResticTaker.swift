@@ -167,12 +167,14 @@ package struct ResticTaker: BackupTaker {
         try await mark(found, as: .verified)
     }
 
-    package func expire(_ expired: [String], withMaintenance: Bool, _: StepContext) async throws(PortError) -> Bool {
+    package func expire(_ expired: [String], withMaintenance: Bool, patience: Duration, _: StepContext)
+        async throws(PortError) -> Bool
+    {
         let names: Set<String> = Set(expired)
         do throws(PortError) {
             // If the newer backups are damaged, the older ones are needed.
             for repository in [own] + copies where repository.definition.check != false {
-                do throws(PortError) { try await repository.run(["check", "--quiet"]) } catch {
+                do throws(PortError) { try await repository.run(["check", "--quiet"], patience: patience) } catch {
                     throw PortError(error.code, "\(repository): \(error.message)")
                 }
             }
@@ -182,7 +184,9 @@ package struct ResticTaker: BackupTaker {
                 let ids: [String] = (unneeded + present.filter { names.contains($0.name) }).flatMap(\.snapshots).map(
                     \.id
                 )
-                for batch in Self.batches(of: ids) { try await repository.run(["forget", "--quiet"] + batch) }
+                for batch in Self.batches(of: ids) {
+                    try await repository.run(["forget", "--quiet"] + batch, patience: patience)
+                }
                 if !ids.isEmpty, let left = try await backups(in: repository).first(where: { names.contains($0.name) })
                 {
                     throw PortError(
@@ -190,7 +194,7 @@ package struct ResticTaker: BackupTaker {
                         "\(left.name) cannot be deleted from \(repository); check the permissions"
                     )
                 }
-                if withMaintenance { try await prune(repository) }
+                if withMaintenance { try await prune(repository, patience: patience) }
             }
         } catch {
             if error.isResticLock { return false }
@@ -207,8 +211,8 @@ package struct ResticTaker: BackupTaker {
         return true
     }
 
-    private func prune(_ repository: Restic) async throws(PortError) {
-        do throws(PortError) { try await repository.run(["prune", "--quiet"]) } catch {
+    private func prune(_ repository: Restic, patience: Duration) async throws(PortError) {
+        do throws(PortError) { try await repository.run(["prune", "--quiet"], patience: patience) } catch {
             guard error.suggestsFullStorage else { throw error }
             // Repacking needs space before it frees any.
             try await repository.run(["prune", "--quiet", "--max-repack-size=0"])

@@ -56,8 +56,9 @@ package protocol BackupTaker: Sendable {
 
     /// Deletes these backups from all repositories. Maintenance also reclaims space.
     ///
-    /// - Returns: `false` if that must wait, because another program has locked a repository.
-    func expire(_ backups: [String], withMaintenance: Bool, _ context: StepContext) async throws(PortError) -> Bool
+    /// - Returns: `false` if another program has locked a repository. One in restic is awaited as long as `patience`.
+    func expire(_ backups: [String], withMaintenance: Bool, patience: Duration, _ context: StepContext)
+        async throws(PortError) -> Bool
 
     typealias Confirmation = @Sendable () throws(PortError) -> Void
 }

@@ -257,7 +257,11 @@ package struct TakeWorkflow: Sendable {
         // After a failure, maintenance stays due until it has succeeded.
         let maintained: Timestamp? = isMaintenanceDue ? now : record.maintainedAt
         record.maintainedAt = Timestamp(milliseconds: 0)
-        if try await applyRetention(to: generation, withMaintenance: isMaintenanceDue) {
+        // Another set of the same repository may always be running at this moment, so a second attempt waits for it.
+        let patience: Duration =
+            isScheduled && record.postponedAt != nil
+            ? min((taker.definition.every?.value ?? .zero) / 2, .seconds(1800)) : .zero
+        if try await applyRetention(to: generation, withMaintenance: isMaintenanceDue, patience: patience) {
             (record.maintainedAt, record.postponedAt) = (maintained, nil)
             return
         }
@@ -365,7 +369,9 @@ package struct TakeWorkflow: Sendable {
     // MARK: Retention
 
     /// - Returns: `false` if it must wait.
-    private func applyRetention(to generation: DataGeneration, withMaintenance: Bool) async throws(PortError) -> Bool {
+    private func applyRetention(to generation: DataGeneration, withMaintenance: Bool, patience: Duration = .zero)
+        async throws(PortError) -> Bool
+    {
         guard !ledger.isLocked else { return false }
         let confirm: BackupTaker.Confirmation = confirmation(of: generation)
         let isUndisturbed: BackupTaker.Confirmation = { () throws(PortError) in
@@ -380,7 +386,8 @@ package struct TakeWorkflow: Sendable {
                 }
                 guard withMaintenance || !expired.isEmpty else { return true }
                 try isUndisturbed()
-                guard try await taker.expire(expired, withMaintenance: withMaintenance, context) else { return false }
+                guard try await taker.expire(expired, withMaintenance: withMaintenance, patience: patience, context)
+                else { return false }
                 for name in expired { context.print("deleted \(name)") }
                 return true
             }

@@ -233,7 +233,9 @@ struct PgBackRestTaker: BackupTaker {
         return here + elsewhere
     }
 
-    func expire(_ expired: [String], withMaintenance _: Bool, _ context: StepContext) async throws(PortError) -> Bool {
+    func expire(_ expired: [String], withMaintenance _: Bool, patience _: Duration, _ context: StepContext)
+        async throws(PortError) -> Bool
+    {
         guard !expired.isEmpty else { return true }
         do throws(PortError) {
             for repository in copies + [own] { try await delete(Set(expired), from: repository, context) }
