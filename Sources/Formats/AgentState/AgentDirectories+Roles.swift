@@ -22,11 +22,19 @@ extension AgentDirectories {
         return record.lease?.epoch == activated ? activated : nil
     }
 
-    package func recordActivation(of application: ApplicationID, in epoch: Epoch) throws(PortError) {
+    /// The name of the cluster that has last activated the application on this host.
+    package func cluster(of application: ApplicationID) -> String? {
+        try? SealedFile.read(String.self, from: clusterFile(application))
+    }
+
+    package func recordActivation(of application: ApplicationID, in epoch: Epoch, by cluster: String) throws(PortError)
+    {
+        try SealedFile.write(cluster, to: clusterFile(application))
         try SealedFile.write(epoch, to: activationFile(application))
     }
 
     private func activationFile(_ application: ApplicationID) -> String { "\(runtime)/\(application).activated" }
+    private func clusterFile(_ application: ApplicationID) -> String { "\(runtime)/\(application).cluster" }
 
     /// The highest epoch of the application that an agent of this host has seen.
     package func highestEpoch(of application: ApplicationID) throws(PortError) -> Epoch {

@@ -12,6 +12,7 @@ import Synchronization
 /// their failures ends the agent, which holds the leases.
 package actor BackupScheduler {
     private let leaseHolder: @Sendable (ApplicationID) -> LeaseHolderStatus?
+    private let cluster: String
     private let logger: Logger
     private var busy: Set<BackupName> = []
     private var unwatched: Set<BackupName> = []
@@ -19,8 +20,12 @@ package actor BackupScheduler {
     private var attended: [BackupName: [String]] = [:]
     private var activations: [ApplicationID: Epoch] = [:]
 
-    package init(_ logger: Logger, leaseHolder: @escaping @Sendable (ApplicationID) -> LeaseHolderStatus?) {
-        (self.logger, self.leaseHolder) = (logger, leaseHolder)
+    package init(
+        in cluster: String,
+        _ logger: Logger,
+        leaseHolder: @escaping @Sendable (ApplicationID) -> LeaseHolderStatus?
+    ) {
+        (self.cluster, self.logger, self.leaseHolder) = (cluster, logger, leaseHolder)
     }
 
     /// Works until the task is cancelled, by the configuration that is in force at each moment.
@@ -50,7 +55,7 @@ package actor BackupScheduler {
 
     private func recordActivation(of holder: LeaseHolderStatus, in directories: AgentDirectories) {
         guard holder.activeUntil != nil, activations[holder.application] != holder.epoch,
-            (try? directories.recordActivation(of: holder.application, in: holder.epoch)) != nil
+            (try? directories.recordActivation(of: holder.application, in: holder.epoch, by: cluster)) != nil
         else { return }
         activations[holder.application] = holder.epoch
     }

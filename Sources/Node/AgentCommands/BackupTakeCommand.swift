@@ -26,7 +26,16 @@ struct BackupTakeCommand: AsyncParsableCommand {
     @Flag(help: "Continue the backups of another host or cluster, because this host now has the production data.")
     var takeOver: Bool = false
 
+    @Option(
+        help: ArgumentHelp(
+            "With --take-over: the host whose data this one has got by replication, and not by a restore.",
+            valueName: "host"
+        )
+    )
+    var replicaOf: String?
+
     func validate() throws {
+        if replicaOf != nil, !takeOver { throw ValidationError("--replica-of needs --take-over") }
         guard isLogOnly, createsRepositories || ifDue || takeOver else { return }
         throw ValidationError("--log takes no backup; remove --init, --if-due and --take-over")
     }
@@ -38,7 +47,8 @@ struct BackupTakeCommand: AsyncParsableCommand {
             try StandaloneFiles(beside: options.config)?.requireCurrent(options.config)
         }
         var request = TakeWorkflow.Options()
-        (request.isScheduled, request.createsRepositories, request.takesOver) = (ifDue, createsRepositories, takeOver)
+        (request.isScheduled, request.createsRepositories) = (ifDue, createsRepositories)
+        if takeOver { request.takeover = replicaOf.map { .ofReplica(host: $0) } ?? .ofSameData }
         (request.isLogOnly, request.isFinal) = (isLogOnly, try preparesMove(context))
         try await unlessStopped { [request] in
             try await context.run { try await TakeWorkflow(of: driver, context: context).run(request) }

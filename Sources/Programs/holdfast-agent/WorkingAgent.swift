@@ -163,7 +163,9 @@ struct WorkingAgent {
                             .run { await reload.capabilities.roleResources }
                     }
                     group.addTask {
-                        await BackupScheduler(logger, leaseHolder: status.leaseHolder).run { await reload.capabilities }
+                        await BackupScheduler(in: identity.cluster, logger, leaseHolder: status.leaseHolder).run {
+                            await reload.capabilities
+                        }
                     }
                     group.addTask { try await reload.monitorDefects() }
                     group.addTask { try await reload.monitorDatabases() }

@@ -12,6 +12,7 @@ package struct ResticBackup: Sendable {
         package let id: String
         package let paths: [String]
         let tags: [String]?
+        let hostname: String?
         /// The hash of its content, which copying and tagging preserve.
         let tree: String?
 
@@ -111,11 +112,13 @@ package struct ResticBackup: Sendable {
 
     var author: BackupAuthor? {
         guard point != nil else { return nil }
-        return BackupAuthor(
+        var author = BackupAuthor(
             id: self["author"] ?? "",
             epoch: self["epoch"].flatMap { UInt64($0) } ?? 0,
             takeovers: self["takeovers"].flatMap { UInt32($0) } ?? 0
         )
+        author.cluster = self["cluster"]
+        return author
     }
 
     /// The author of the set's first backup. It is passed on through takeovers, and so outlasts retention.

@@ -97,6 +97,7 @@ package struct ResticTaker: BackupTaker {
             let authors: [BackupAuthor] = instances.compactMap(\.author)
             var backup = TakenBackup(name: name, start: instances[0].start, author: authors.first)
             backup.isCopied = isWhole && (authors.isEmpty || authors.count == copies.count + 1)
+            backup.host = instances[0].snapshots.first?.hostname
             backup.isVerified = instances.contains(where: \.isVerified)
             return backup
         }
@@ -123,7 +124,7 @@ package struct ResticTaker: BackupTaker {
         let (parts, bytes): (Int, UInt64) = await (writer.parts, writer.bytes)
         (facts["end"], facts["parts"], facts["bytes"]) = ("\(SystemTime().wall)", "\(parts)", "\(bytes)")
         (facts["author"], facts["epoch"], facts["takeovers"]) = (author.id, "\(author.epoch)", "\(author.takeovers)")
-        facts["origin"] = source.origin
+        (facts["origin"], facts["cluster"]) = (source.origin, author.cluster)
         let here: [ResticBackup] = try await backups(in: own)
         facts["sequence"] = "\((here.compactMap(\.sequence).max() ?? 0) &+ 1)"
         facts["first_author"] = await firstAuthor(among: here) ?? author.id
@@ -267,9 +268,14 @@ package struct ResticTaker: BackupTaker {
         func authors(of backups: [ResticBackup]) -> Set<String> {
             Set(backups.compactMap(\.firstAuthor) + backups.compactMap(\.author?.id))
         }
+        func areRelated(_ ours: Set<String>, _ theirs: Set<String>) -> Bool {
+            ours.isEmpty || theirs.isEmpty || !ours.isDisjoint(with: theirs)
+        }
         let found: (backups: [ResticBackup], isWhole: Bool) = try await listing(of: copy, within: Self.copyListingLimit)
-        let (ours, theirs): (Set<String>, Set<String>) = (authors(of: here), authors(of: found.backups))
-        if ours.isEmpty || theirs.isEmpty || !ours.isDisjoint(with: theirs) { return found }
+        let clusters: [Set<String>] = [here, found.backups].map { Set($0.compactMap(\.author?.cluster)) }
+        if areRelated(authors(of: here), authors(of: found.backups)), areRelated(clusters[0], clusters[1]) {
+            return found
+        }
         throw PortError(
             .rejected,
             "it has another host's or plan's backups; name a separate repository in backups.\(name).take.copies"

@@ -86,6 +86,8 @@ package struct BackupAuthor: Hashable, Sendable {
     package var epoch: UInt64
     /// How often an operator has handed these backups to another author.
     package var takeovers: UInt32
+    /// The name of its cluster; `nil` without a fence, and in the backups of 0.1.0.
+    package var cluster: String?
 
     package init(id: String, epoch: UInt64, takeovers: UInt32 = 0) {
         (self.id, self.epoch, self.takeovers) = (id, epoch, takeovers)
@@ -103,6 +105,8 @@ package struct TakenBackup: Hashable, Sendable {
     package var start: Timestamp
     /// `nil` if it is incomplete.
     package var author: BackupAuthor?
+    /// The name of the host that has taken it; `nil` if the repository itself refuses other data.
+    package var host: String?
     /// Whether every repository is known to have it.
     package var isCopied: Bool = true
     package var isVerified: Bool = false

@@ -1,4 +1,5 @@
 import AgentFile
+import AgentState
 import Domain
 import Host
 import Ports
@@ -13,7 +14,7 @@ package struct TakeWorkflow: Sendable {
         package var isScheduled: Bool = false
         package var createsRepositories: Bool = false
         /// Writes although the newest backup is another author's.
-        package var takesOver: Bool = false
+        package var takeover: BackupTakeover?
         /// See ``FinalBackup``.
         package var isFinal: Bool = false
         /// Archives the server's log, and takes no backup.
@@ -102,7 +103,7 @@ package struct TakeWorkflow: Sendable {
         let lock: FileLock = try await self.lock()
         defer { lock.release() }
         let generation: DataGeneration = try schedule.generation()
-        _ = try await author(records.take, in: generation, takingOver: false)
+        _ = try await author(records.take, in: generation)
         do throws(PortError) { if try await applyRetention(to: generation, withMaintenance: true) { return } } catch {
             // Later backups may share the damage that this has found, so each must check again.
             var record: TakeRecord = records.take
@@ -119,7 +120,7 @@ package struct TakeWorkflow: Sendable {
         async throws(PortError)
     {
         if options.createsRepositories { try await taker.createRepositories(context) }
-        let author: BackupAuthor = try await author(record, in: generation, takingOver: options.takesOver)
+        let author: BackupAuthor = try await author(record, in: generation, by: options.takeover)
         var summary: String = "the last backup is up to date in every repository"
         if !options.isScheduled || schedule.needsBackup(record, of: generation, at: clock.wall) {
             let start: Timestamp = clock.wall
@@ -272,24 +273,20 @@ package struct TakeWorkflow: Sendable {
         }
     }
 
-    /// A deposed primary, or a replaced server that comes back, would make its stale data the newest recovery point.
-    private func author(_ record: TakeRecord, in generation: DataGeneration, takingOver: Bool) async throws(PortError)
-        -> BackupAuthor
+    private func author(_ record: TakeRecord, in generation: DataGeneration, by takeover: BackupTakeover? = nil)
+        async throws(PortError) -> BackupAuthor
     {
-        var author = BackupAuthor(id: taker.definition.application?.rawValue ?? record.id, epoch: generation.epoch)
-        let complete: [(name: String, author: BackupAuthor)] = try await taker.inventory().sorted {
-            $0.start > $1.start
-        }
-        .compactMap { backup in backup.author.map { (backup.name, $0) } }
-        guard let (name, last) = complete.max(by: { $0.author.rank < $1.author.rank }) else { return author }
-        let isOwn: Bool = last.id == record.id || last.id == author.id
-        author.takeovers = last.takeovers &+ (takingOver ? 1 : 0)
-        if takingOver || isOwn && last.epoch <= author.epoch { return author }
-        let problem: String =
-            isOwn ? "is of epoch \(last.epoch), not \(generation.epoch)" : "is another host's or plan's"
-        let remedy: String =
-            "other data needs its own repository; if that same data is now in production here, run holdfast-agent backup take \(driver.name) --take-over"
-        throw PortError(.rejected, "the newest backup, \(name), \(problem); \(remedy)")
+        let application: ApplicationID? = taker.definition.application
+        var own = BackupAuthor(id: application?.rawValue ?? record.id, epoch: generation.epoch)
+        own.cluster = application.flatMap(context.directories.cluster)
+        let authorship = Authorship(
+            name: driver.name,
+            own: own,
+            formerID: record.id,
+            host: TextFile.read("/proc/sys/kernel/hostname")?.trimming(while: \.isNewline),
+            hasRestored: generation.copy != nil
+        )
+        return try authorship.author(after: try await taker.inventory(), by: takeover)
     }
 
     // MARK: The log
@@ -313,7 +310,7 @@ package struct TakeWorkflow: Sendable {
                 if isScheduled { return true }
                 throw PortError(.rejected, "this server is a standby; archive the log on the primary")
             }
-            let author: BackupAuthor = try await author(record, in: generation, takingOver: false)
+            let author: BackupAuthor = try await author(record, in: generation)
             try await archiveLog(as: author, of: generation, &record)
             if record.takenAt == nil, isScheduled, schedule.isBackupDue(at: clock.wall) { return false }
             try await Self.run(while: confirmation(of: generation)) { () async throws(PortError) in
