@@ -1,5 +1,6 @@
 import Domain
 import FoundationEssentials
+import Glibc
 
 /// The files of a plan that runs standalone. All paths are absolute.
 package struct StandalonePaths: Hashable, Sendable {
@@ -16,6 +17,8 @@ package struct StandalonePaths: Hashable, Sendable {
     package let state: String
     /// Holds a directory for each embedded agent.
     package var agents: String
+    /// This user's directory for what must outlast the plan's directory, which Git may clean or publish.
+    package let permanent: String
 
     /// The embedded controller, which owns the journal.
     package static let controller: ControllerID = "standalone"
@@ -46,6 +49,24 @@ package struct StandalonePaths: Hashable, Sendable {
         customStateDirectory = stateDirectory == nil ? nil : root
         state = "\(root)/\(application)"
         agents = "\(state)/agents"
+        let place: String = file.deletingLastPathComponent().resolvingSymlinksInPath().path
+        permanent =
+            "\(Self.permanentRoot)/\(application)-\(String("\(place)/\(file.lastPathComponent)".fingerprint, radix: 36))"
+    }
+
+    /// For users, as in the XDG Base Directory Specification.
+    private static var permanentRoot: String {
+        if geteuid() == 0 { return "/var/lib/holdfast-standalone" }
+        let variables: [String: String] = ProcessInfo.processInfo.environment
+        let named: String? = variables["XDG_STATE_HOME"].flatMap { $0.hasPrefix("/") ? $0 : nil }
+        let home: String = variables["HOME"] ?? FileManager.default.homeDirectoryForCurrentUser.path
+        return "\(named ?? "\(home)/.local/state")/holdfast"
+    }
+
+    /// Whether the plan is in a Git checkout.
+    package var isInCheckout: Bool {
+        let parts: [Substring] = URL(fileURLWithPath: directory).resolvingSymlinksInPath().path.split(separator: "/")
+        return parts.indices.contains { TextFile.exists("/\(parts[...$0].joined(separator: "/"))/.git") }
     }
 
     /// The plan's file name.
@@ -54,6 +75,8 @@ package struct StandalonePaths: Hashable, Sendable {
     package var journal: String { "\(state)/journal" }
     /// Names the directory of the cluster that has taken over the journal, if one has.
     package var moved: String { "\(state)/moved" }
+    /// Names the region to which a run of this plan has last moved the application, whichever journal it has used.
+    package var lastMove: String { "\(permanent)/active" }
     /// Names the execution whose result the operator has not seen yet.
     package var pending: String { "\(state)/pending" }
     /// The locks and the record of `holdfast schedule run`.

@@ -82,6 +82,11 @@ struct BackupInit {
         var provisional: [String] = []
         defer { for path in provisional { try? FileManager.default.removeItem(atPath: path) } }
         try? FileManager.default.createDirectory(atPath: outline.paths.directory, withIntermediateDirectories: true)
+        try? FileManager.default.createDirectory(
+            atPath: outline.secrets,
+            withIntermediateDirectories: true,
+            attributes: [.posixPermissions: 0o700]
+        )
         // The password always stays: a repository may already be encrypted with it.
         let password: String = outline.path("password")
         if !TextFile.exists(password) { try create(password, "\(PostgresSetUp.newPassword())\n") }
@@ -203,17 +208,12 @@ struct BackupInit {
         let parts: [Substring] = outline.paths.directory.split(separator: "/")
         let ancestors: [String] = parts.indices.map { "/\(parts[...$0].joined(separator: "/"))" }
         let secrets: [String] = ["password", "s3", "alerts.url", "commands.yaml"].filter {
-            TextFile.exists(outline.path($0))
+            TextFile.exists("\(outline.paths.directory)/\(outline.application).\($0)")
         }
         let names: String = secrets.map { "\(outline.application).\($0)" }.joined(separator: ", ")
         if let shared = ancestors.first(where: project.survey.sharedPaths.contains) {
             warnings.append(
                 "the mount or build context \(shared) now holds secrets: add \(names) and .holdfast to .dockerignore, and let no web server serve them"
-            )
-        }
-        if ancestors.contains(where: { TextFile.exists("\($0)/.git") }) {
-            warnings.append(
-                "this git checkout now holds secrets: add \(names) and .holdfast to .gitignore and .dockerignore"
             )
         }
         return warnings
@@ -229,6 +229,13 @@ struct BackupInit {
         var next: [String] = hasPassed == true ? [] : ["holdfast drill run \(plan) \(BackupOutline.drill)"]
         if !isScheduled { next.append("holdfast schedule install \(plan)") }
         var warnings: [String] = outline.project.map { cautions(outline, $0) } ?? []
+        if outline.paths.isInCheckout, outline.secrets == outline.paths.directory {
+            warnings.append(
+                "the password is in a Git checkout: add \(outline.application).* to .gitignore, and keep a copy"
+            )
+        } else if outline.paths.isInCheckout, repository.contains(#/://[^/]*:[^/]*@/#) {
+            warnings.append("\(outline.paths.commands) has the login of the repository: add it to .gitignore")
+        }
         if outline.project == nil, found.engine == nil {
             warnings.append("no running database was found, so only files are backed up")
         }

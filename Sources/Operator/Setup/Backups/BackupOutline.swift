@@ -74,8 +74,19 @@ struct BackupOutline {
         return (found.engine == nil ? [] : ["main"]) + directories.map { $0.name }
     }
 
-    /// A file beside the plan.
-    func path(_ suffix: String) -> String { "\(paths.directory)/\(application).\(suffix)" }
+    /// Beside the plan, unless `git add` would publish them there, and `git clean` delete them. A password stays where it is.
+    var secrets: String {
+        paths.isInCheckout && !TextFile.exists("\(paths.directory)/\(application).password")
+            ? paths.permanent : paths.directory
+    }
+
+    /// A file among the ``secrets``.
+    func path(_ suffix: String) -> String { "\(secrets)/\(application).\(suffix)" }
+
+    /// The same, as the commands file names it.
+    private func reference(to suffix: String) -> String {
+        secrets == paths.directory ? "\(application).\(suffix)" : path(suffix)
+    }
 
     private static func database(for command: InitCommand, _ found: FoundDatabase) throws(CommandFailure) -> String? {
         let given: String? = command.kubernetes.database
@@ -140,8 +151,10 @@ extension BackupOutline {
         if options.dsnFile == nil, let login = found["login"].first {
             files.append(File(path: path("dsn"), text: "\(login)\n"))
         }
+        let password: String = reference(to: "password")
         var restic: [String] = [
-            "restic:", "  repository: \(FlowYAML.quoted(repository))", "  password_file: \(application).password",
+            "restic:", "  repository: \(FlowYAML.quoted(repository))",
+            "  password_file: \(password.hasPrefix("/") ? FlowYAML.quoted(password) : password)",
         ]
         if !environment.isEmpty { restic.append("  environment: \(FlowYAML.mapping(environment))") }
         if let project {
@@ -247,7 +260,7 @@ extension BackupOutline {
             lines.append(take)
         }
         if found.engine == .postgres || found.engine == .hosted {
-            let file: String = options.dsnFile?.asAbsolutePath ?? "\(application).dsn"
+            let file: String = options.dsnFile?.asAbsolutePath ?? reference(to: "dsn")
             lines += ["databases:", "  main:", "    dsn_file: \(FlowYAML.quoted(file))"]
         }
         if found.engine == .postgres {
