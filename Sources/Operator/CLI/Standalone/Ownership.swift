@@ -24,6 +24,11 @@ struct Ownership {
         if engine.isGuardedOnThisHost == true {
             guards.append("a cluster guards \(application): an agent fences it on this host")
         }
+        if let (region, note) = state.forgottenMove {
+            otherMoves.append(
+                "\(application) was last moved to \(region), but this journal is new, and has \(state.active) active; use the journal of that move, or make \(region) the plan's active region and delete this journal; if \(state.active) serves again, delete \(note)"
+            )
+        }
         for group in state.plan.dns {
             var region: RegionID?
             switch await engine.ownership(of: group) {

@@ -111,6 +111,7 @@ actor EmbeddedCluster: StandaloneEngine {
                 group.addTask { do { try await agent.run() } catch is CancellationError {} }
             }
         }
+        if let state = await controller.committedState?.applications[application] { _ = reconcileLastMove(with: state) }
         try await store.close()
         guard copy == nil, access(paths.journal, F_OK) != 0, errno == ENOENT else { return }
         throw PortError(
@@ -169,7 +170,7 @@ actor EmbeddedCluster: StandaloneEngine {
     func state() async throws(PortError) -> StandaloneState? {
         let cluster: ClusterState = try await committedState()
         return cluster.applications[application].map { state in
-            StandaloneState(
+            var found = StandaloneState(
                 plan: state.plan,
                 source: state.source,
                 active: state.assignment.region,
@@ -179,7 +180,25 @@ actor EmbeddedCluster: StandaloneEngine {
                 unfinishedMove: cluster.unfinishedMove(of: state),
                 vacated: state.vacatedRegions
             )
+            found.forgottenMove = reconcileLastMove(with: state)
+            return found
         }
+    }
+
+    /// Notes a move outside the journal. If the journal knows of none, it returns the note that contradicts it.
+    private func reconcileLastMove(with state: ApplicationState) -> StandaloneState.ForgottenMove? {
+        let active: RegionID = state.assignment.region
+        guard state.assignment.epoch.rawValue <= 1 else {
+            // A full disk or a missing home directory must not stop a recovery.
+            if copy == nil, (try? DurableFile.createDirectory(paths.permanent)) != nil {
+                try? DurableFile.update(paths.lastMove, to: active.rawValue)
+            }
+            return nil
+        }
+        guard let noted = try? RegionID(Client.TextFile.read(paths.lastMove)), noted != active,
+            state.plan.region(noted) != nil
+        else { return nil }
+        return (noted, paths.lastMove)
     }
 
     func ownership(of group: DNSGroup) async -> DNSOwnership {
