@@ -1,13 +1,23 @@
 import Domain
 
-/// Whether anything calls `holdfast schedule run`. Nothing pages when the timer is missing or stopped.
+/// Whether anything calls `holdfast schedule run`. Only a heartbeat's service notices a timer that is missing or stopped.
 package struct ScheduleStatus: Sendable {
     /// The backups that have `take.every`.
     private let backups: [BackupName]
     /// `nil` if there is no record of a run.
     private let lastRun: Timestamp?
+    private let hasHeartbeat: Bool
 
-    package init(backups: [BackupName], lastRun: Timestamp?) { (self.backups, self.lastRun) = (backups, lastRun) }
+    package init(backups: [BackupName], lastRun: Timestamp?, hasHeartbeat: Bool = false) {
+        (self.backups, self.lastRun, self.hasHeartbeat) = (backups, lastRun, hasHeartbeat)
+    }
+
+    /// Which failures no one would hear of; `nil` if there are none.
+    func silence(canPage: Bool) -> String? {
+        guard !backups.isEmpty, !hasHeartbeat else { return nil }
+        let failure: String = canPage ? "this host or its timer stopped" : "a backup failed, or this host stopped"
+        return "no one would hear if \(failure): add heartbeat.url_file to the commands file"
+    }
 
     /// Why these backups are not being taken; `nil` if the schedule runs, or has none to take.
     func warning(at now: Timestamp) -> String? {

@@ -50,6 +50,10 @@ struct StandaloneReadiness: Sendable {
             findings.filter { !$0.blocks(.ready) }.map(\.text) + view.notes + ownership.dnsWarnings
             + warnings.map { $0.path == .root ? $0.message : "\($0.path): \($0.message)" }
         view.notes += try await checkWarnings()
+        let canPage: Bool = plan.communications.staffChannels.contains { $0.uses.kind != .log }
+        if let silence = await session.engine.scheduleStatus(in: active).silence(canPage: canPage) {
+            view.notes.append(silence)
+        }
         return view
     }
 

@@ -207,7 +207,7 @@ struct BackupInit {
         }
         let parts: [Substring] = outline.paths.directory.split(separator: "/")
         let ancestors: [String] = parts.indices.map { "/\(parts[...$0].joined(separator: "/"))" }
-        let secrets: [String] = ["password", "s3", "alerts.url", "commands.yaml"].filter {
+        let secrets: [String] = ["password", "s3", "alerts.url", "heartbeat.url", "commands.yaml"].filter {
             TextFile.exists("\(outline.paths.directory)/\(outline.application).\($0)")
         }
         let names: String = secrets.map { "\(outline.application).\($0)" }.joined(separator: ", ")
@@ -246,7 +246,7 @@ struct BackupInit {
             warnings.append("these databases are not backed up: \(others.joined(separator: ", "))")
         }
         if outline.project == nil, command.answers.settings.job.isEmpty { warnings.append(BackupSettings.noJobWarning) }
-        if command.answers.settings.alerts == nil {
+        if command.answers.settings.alerts == nil, command.backups.heartbeat == nil {
             warnings.append("no one is paged if a backup fails: fill in communications at the end of \(plan)")
         }
         let location: String = repository.replacing(#/://.*@/#, with: "://")

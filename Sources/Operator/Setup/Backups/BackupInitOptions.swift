@@ -65,6 +65,14 @@ struct BackupInitOptions: ParsableArguments {
     @Option(help: ArgumentHelp("With --mysql: an option file with an administrator's login.", valueName: "file"))
     var mysqlDefaultsFile: String?
 
+    @Option(
+        help: ArgumentHelp(
+            "With --repository, without a cluster: a URL that the timer requests every minute while all is well.",
+            valueName: "url"
+        )
+    )
+    var heartbeat: String?
+
     @Flag(help: "With --repository: accept a directory as a repository.")
     var allowLocal: Bool = false
 
@@ -105,7 +113,7 @@ struct BackupInitOptions: ParsableArguments {
         let options: KeyValuePairs<String, Bool> = [
             "rpo": rpo != nil, "dsn-file": dsnFile != nil, "mysql": namesMySQL, "allow-local": allowLocal,
             "password-file": passwordFile != nil, "engine": engine != nil, "engine-setting": !engineSetting.isEmpty,
-            "restart": restart, "dumps": dumps, "backup-only": backupOnly,
+            "restart": restart, "dumps": dumps, "backup-only": backupOnly, "heartbeat": heartbeat != nil,
         ]
         guard let option = options.first(where: \.value) else { return }
         throw CommandFailure(.usage, "--\(option.key) needs --repository")
@@ -119,7 +127,7 @@ extension InitCommand {
             "from": from != nil, "aws": stack.aws != nil, "kubernetes": kubernetes.kubernetes,
             "watch-only": answers.settings.watchOnly, "dsn-file": backups.dsnFile != nil, "mysql": backups.namesMySQL,
             "engine": backups.engine != nil, "engine-setting": !backups.engineSetting.isEmpty,
-            "backup-only": backups.backupOnly,
+            "backup-only": backups.backupOnly, "heartbeat": backups.heartbeat != nil,
         ]
         try backups.requireOneMethod()
         guard let option = options.first(where: \.value) else { return }

@@ -148,6 +148,9 @@ extension BackupOutline {
         var files: [File] = storage.files
         let environment: [String: String] = storage.environment
         if let webhook, webhook.isSecret { files.append(File(path: path("alerts.url"), text: "\(webhook.url)\n")) }
+        if let url = try ApplicationOptions.url(options.heartbeat ?? "") {
+            files.append(File(path: path("heartbeat.url"), text: "\(url)\n"))
+        }
         if options.dsnFile == nil, let login = found["login"].first {
             files.append(File(path: path("dsn"), text: "\(login)\n"))
         }
@@ -269,6 +272,9 @@ extension BackupOutline {
                 lines.append("      \(key): \(FlowYAML.quoted(found[key].joined()))")
             }
             for key in ["stop", "start"] { lines.append("      \(key): \(FlowYAML.list(found[key]))") }
+        }
+        if options.heartbeat?.isEmpty == false {
+            lines.append("heartbeat: \(FlowYAML.mapping(["url_file": reference(to: "heartbeat.url")]))")
         }
         if !units.isEmpty || !verification.isEmpty { lines.append("hooks:") }
         for verb in ["stop", "start"] where !units.isEmpty {

@@ -56,6 +56,9 @@ struct AgentSettings {
             }
         }
         summarise()
+        if tree?["heartbeat"] != nil {
+            warnings.append("the heartbeat is not carried over: set dead_man in controller.yaml")
+        }
     }
 
     /// The agents with the hooks of their files, without the built-in ones.

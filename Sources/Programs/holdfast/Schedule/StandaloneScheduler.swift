@@ -3,6 +3,7 @@ import AgentFile
 import Client
 import ConfigurationFile
 import Domain
+import HTTP
 import Host
 import Logging
 import Notifiers
@@ -31,6 +32,7 @@ actor StandaloneScheduler {
     private var hasJobEnded: Bool = false
     private var failed: Set<String> = []
     private var taken: Set<BackupName> = []
+    private var heartbeatFile: String?
 
     init(of plan: Plan, _ paths: StandalonePaths, program: String, in environment: CommandEnvironment) {
         let stored: ScheduleRecord = ScheduleRecord.read(paths)
@@ -50,6 +52,7 @@ actor StandaloneScheduler {
                 for check in due.checks { group.addTask { await self.runCheck(check) } }
                 if let drill = due.drill { group.addTask { await self.runDrill(drill) } }
                 await deliver()
+                await sendHeartbeat()
             } while await waitForNextReview()
         }
         save()
@@ -106,7 +109,9 @@ actor StandaloneScheduler {
     private func configuredJobs(in region: RegionID?) throws(CommandFailure) -> Jobs {
         guard let region else { return Jobs() }
         do throws(PortError) {
-            let capabilities: AgentCapabilities = try CommandsFile(paths, of: plan).capabilities(in: region)
+            let file = try CommandsFile(paths, of: plan)
+            let capabilities: AgentCapabilities = try file.capabilities(in: region)
+            heartbeatFile = file.heartbeatFile
             return Jobs(
                 backups: capabilities.periodicBackups,
                 checks: plan.checks.compactMap { ScheduledCheck($0, of: plan, in: region, runner: capabilities.checks) }
@@ -287,6 +292,32 @@ actor StandaloneScheduler {
         }
     }
 
+    /// It stops during any problem too, so its service alerts even if no channel works.
+    private func sendHeartbeat() async {
+        guard let heartbeatFile, record.problems.isEmpty, record.undelivered.isEmpty, claim(Self.heartbeatJob) else {
+            return
+        }
+        running.remove(Self.heartbeatJob)
+        restsUntil[Self.heartbeatJob] = instant + Self.rest
+        var problem: String = "\(heartbeatFile) must have one http or https URL"
+        if let url = (try? Client.TextFile.read(heartbeatFile)).flatMap({ WebURL($0.trimming(while: \.isWhitespace)) })
+        {
+            let request = WebClient.Request(
+                .GET,
+                url: url.text,
+                headers: [],
+                body: [],
+                maxBodySize: 200,
+                usesProxy: true
+            )
+            let status: Int? = try? await WebClient().exchange(request, within: .seconds(10)).status
+            if let status, (200..<300).contains(status) { return }
+            problem = "\(url.origin) \(status.map { "answers \($0)" } ?? "does not answer")"
+        }
+        failed.insert(Self.heartbeatJob)
+        environment.complain("error", "\(Self.heartbeatJob): \(problem)", .bad)
+    }
+
     private func save() {
         guard record != saved else { return }
         do throws(PortError) {
@@ -298,6 +329,7 @@ actor StandaloneScheduler {
     private var instant: Instant { environment.time.now.instant }
 
     private static let ownSubject: String = "schedule"
+    private static let heartbeatJob: String = "heartbeat"
     private static let drillJob: String = "drill"
     private static let reviewInterval: Duration = .seconds(10)
     /// The timer's period.

@@ -13,7 +13,17 @@ import Ports
 struct CommandsFile {
     private typealias Sections = SideBySide<HookSection, ConfiguredResources>
 
-    private struct RegionSection: Codable { var regions: [RegionID: Sections]? }
+    private struct PlanSection: Codable {
+        var regions: [RegionID: Sections]?
+        var heartbeat: Heartbeat?
+    }
+
+    /// The URL is a credential at most services, so it is in a file.
+    private struct Heartbeat: Codable {
+        var urlFile: ConfiguredPath
+
+        private enum CodingKeys: String, CodingKey { case urlFile = "url_file" }
+    }
 
     private struct HookSection: Codable { var hooks: [HookName: SideBySide<HookDefinition, Remote>]? }
 
@@ -27,16 +37,16 @@ struct CommandsFile {
     private let paths: StandalonePaths
     private let files: StandaloneFiles
     private let fingerprint: String?
-    private let contents: SideBySide<Sections, RegionSection>
+    private let contents: SideBySide<Sections, PlanSection>
 
     init(_ paths: StandalonePaths, of plan: Plan) throws(PortError) {
         self.paths = paths
         if let conflict = paths.commandsConflict { throw PortError(.rejected, conflict) }
         files = StandaloneFiles(plan: paths.plan, commands: paths.commands, state: paths.state)
-        let empty = SideBySide(Sections(HookSection(), ConfiguredResources()), RegionSection())
+        let empty = SideBySide(Sections(HookSection(), ConfiguredResources()), PlanSection())
         contents =
             Client.TextFile.exists(paths.commands)
-            ? try ConfigurationFile.read(SideBySide<Sections, RegionSection>.self, from: paths.commands, ifEmpty: empty)
+            ? try ConfigurationFile.read(SideBySide<Sections, PlanSection>.self, from: paths.commands, ifEmpty: empty)
             : empty
         fingerprint = files.commandsFingerprint
         if let unknown = contents.shared.regions?.keys.sorted().first(where: { plan.region($0) == nil }) {
@@ -48,6 +58,9 @@ struct CommandsFile {
             _ = try hooks(of: contents.shared.regions?[region], at: "regions.\(region).")
         }
     }
+
+    /// The file with the URL that the schedule requests while all is well.
+    var heartbeatFile: String? { contents.shared.heartbeat?.urlFile.path }
 
     /// What the region's agent can do. This also writes the file from which its built-in steps read their settings.
     func capabilities(in region: RegionID) throws(PortError) -> AgentCapabilities {

@@ -29,6 +29,7 @@ actor EmbeddedCluster: StandaloneEngine {
     private let logger: Logger
     private var agents: [EmbeddedAgent] = []
     private var scheduledBackups: [RegionID: [BackupName]] = [:]
+    private var hasHeartbeat: Bool = false
     private let starting: WorkQueue<EmbeddedAgent> = WorkQueue()
 
     /// Keeps the journal's lock, or its copy, until ``run()`` returns.
@@ -126,6 +127,7 @@ actor EmbeddedCluster: StandaloneEngine {
     func connectAgents(for plan: Plan) async throws(PortError) {
         guard agents.isEmpty else { return }
         let file = try CommandsFile(paths, of: plan)
+        hasHeartbeat = file.heartbeatFile != nil
         for region in plan.regions.map(\.id) {
             try copy?.copyBackupRecords(of: region)
             let capabilities: AgentCapabilities = try file.capabilities(in: region)
@@ -157,7 +159,11 @@ actor EmbeddedCluster: StandaloneEngine {
     }
 
     func scheduleStatus(in region: RegionID) -> ScheduleStatus {
-        ScheduleStatus(backups: scheduledBackups[region] ?? [], lastRun: ScheduleRecord.read(paths).lastRun)
+        ScheduleStatus(
+            backups: scheduledBackups[region] ?? [],
+            lastRun: ScheduleRecord.read(paths).lastRun,
+            hasHeartbeat: hasHeartbeat
+        )
     }
 
     nonisolated var isGuardedOnThisHost: Bool? {
