@@ -113,6 +113,28 @@ struct TakeTests {
         #expect(try await judge().points.map(\.backup) == [first, last])
     }
 
+    /// The lock outlasts an immediate retry, as that of a slower set in the same repository does.
+    @Test func postponedRetentionWaitsForALock() async throws {
+        try configure("every: 1h, retention: {daily: 1}")
+        _ = try await take("--init")
+        _ = try host.scratch.script(
+            "bin/restic",
+            """
+            [ "$1" = check ] && [ "$(echo >>\(home)/tries; wc -l <\(home)/tries)" -le 3 ] || exec /usr/bin/restic "$@"
+            echo 'repository is already locked' >&2; exit 1
+            """
+        )
+        let records = BackupRecords(of: "main", in: host.directories)
+        for expected in [2, 1] {
+            var record = records.take
+            (record.takenAt, record.maintainedAt) = (nil, Timestamp(milliseconds: 0))
+            try records.store(record)
+            try await host.sh("rm -f tries")
+            _ = try await take("--if-due")
+            #expect(try await judge().points.count == expected)
+        }
+    }
+
     @Test func anotherPlansCopyIsLeftAlone() async throws {
         let settings = "retention: {daily: 1}, copies: [\(repository("shared"))]"
         try configure(settings)
