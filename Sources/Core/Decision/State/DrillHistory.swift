@@ -87,7 +87,7 @@ package struct DrillHistory: Hashable, Sendable {
 
     /// Times that are more than one interval ahead come from a wrong clock, and count as long past.
     func corrected(for drill: Drill, at now: Timestamp) -> DrillHistory {
-        func correct(_ time: Timestamp) -> Timestamp { time - now > drill.every ? now - drill.every * 2 : time }
+        func correct(_ time: Timestamp) -> Timestamp { time - now > drill.every ? now + drill.every * -2 : time }
         var history: DrillHistory = self
         history.plannedAt = correct(plannedAt)
         (history.succeededAt, history.postponedAt) = (succeededAt.map(correct), postponedAt.map(correct))
