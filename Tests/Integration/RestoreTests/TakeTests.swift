@@ -135,6 +135,14 @@ struct TakeTests {
         }
     }
 
+    @Test func refilledRepositoryHasNoMisdatedBackup() async throws {
+        try configure("copies: [\(repository("west"))]")
+        var names = [try await take("--init"), try await take()]
+        try await host.sh("rm -r east")
+        names += [try await take("--init"), try await take()]
+        #expect(try await judge().points.map(\.backup) == names)
+    }
+
     @Test func anotherPlansCopyIsLeftAlone() async throws {
         let settings = "retention: {daily: 1}, copies: [\(repository("shared"))]"
         try configure(settings)

@@ -109,7 +109,7 @@ extension ArchivedLog {
 extension ArchivedLog.Batch {
     /// `nil` if it is incomplete, stale or altered.
     fileprivate init?(_ stored: ResticBackup) {
-        guard let point = stored.point, stored.doubt == nil, let files = stored["files"],
+        guard let point = stored.point, stored.alteration == nil, let files = stored["files"],
             let until = stored["until"].flatMap({ Timestamp($0) })
         else { return nil }
         let marks: [String] = files.split(separator: "/").map { String($0) }

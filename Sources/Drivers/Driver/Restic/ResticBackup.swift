@@ -53,14 +53,19 @@ package struct ResticBackup: Sendable {
 
     /// Why it is suspect.
     package var doubt: String? {
-        if isMisdated { return "its time contradicts the order of the backups, so the clock of its host was wrong" }
-        return parts.first { isAltered($0) }.map {
-            "restic rewrite or repair has changed its snapshot \($0.id.prefix(8))"
-        }
+        isMisdated ? "its time contradicts the order of the backups, so the clock of its host was wrong" : alteration
     }
 
-    /// Its place among the backups of its set, whatever the clock said; `nil` for those of 0.1.0.
+    /// Why its content may not be what was saved.
+    var alteration: String? {
+        parts.first { isAltered($0) }.map { "restic rewrite or repair has changed its snapshot \($0.id.prefix(8))" }
+    }
+
+    /// Its place among the backups of its ``series``, whatever the clock said; `nil` for those of 0.1.0.
     var sequence: UInt64? { self["sequence"].flatMap { UInt64($0) } }
+
+    /// Names the backups that one author has taken into one repository. A copy may lag, so others have no common order.
+    var series: String? { self["series"] }
 
     /// For the manifest: with `--forget`, restic does not tag the snapshots that it alters.
     var trees: String { parts.map(\.shortTree).joined(separator: "+") }
@@ -197,9 +202,13 @@ extension Restic {
             guard let rank = backups[index].author?.rank else { continue }
             if rank < highest { backups[index].isStale = true } else { highest = rank }
         }
-        let ordered: [Int] = backups.indices.filter { backups[$0].point != nil }
-            .compactMap { index in backups[index].sequence.map { ($0, index) } }.sorted(by: <).map(\.1)
-        for place in ordered.map({ backups[$0].start }).misdated { backups[ordered[place]].isMisdated = true }
+        let complete: [Int] = backups.indices.filter { backups[$0].point != nil }
+        for series in Dictionary(grouping: complete, by: { backups[$0].series }).values {
+            let ordered: [Int] = series.compactMap { index in backups[index].sequence.map { ($0, index) } }.sorted(
+                by: <
+            ).map(\.1)
+            for place in ordered.map({ backups[$0].start }).misdated { backups[ordered[place]].isMisdated = true }
+        }
         return backups
     }
 

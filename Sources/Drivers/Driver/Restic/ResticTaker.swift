@@ -98,6 +98,7 @@ package struct ResticTaker: BackupTaker {
             var backup = TakenBackup(name: name, start: instances[0].start, author: authors.first)
             backup.isCopied = isWhole && (authors.isEmpty || authors.count == copies.count + 1)
             backup.host = instances[0].snapshots.first?.hostname
+            backup.isMisdated = instances.contains(where: \.isMisdated)
             backup.isVerified = instances.contains(where: \.isVerified)
             return backup
         }
@@ -126,7 +127,12 @@ package struct ResticTaker: BackupTaker {
         (facts["author"], facts["epoch"], facts["takeovers"]) = (author.id, "\(author.epoch)", "\(author.takeovers)")
         (facts["origin"], facts["cluster"]) = (source.origin, author.cluster)
         let here: [ResticBackup] = try await backups(in: own)
-        facts["sequence"] = "\((here.compactMap(\.sequence).max() ?? 0) &+ 1)"
+        let writing: String = "\(String("\(own) \(author.takeovers) \(author.epoch)".fingerprint, radix: 36))-"
+        // A repository that was emptied gets its earlier backups back only afterwards, from a copy.
+        let series: String =
+            here.last { $0.series?.hasPrefix(writing) == true }?.series ?? "\(writing)\(start.milliseconds)"
+        let last: UInt64 = here.filter { $0.series == series }.compactMap(\.sequence).max() ?? 0
+        (facts["series"], facts["sequence"]) = (series, "\(last &+ 1)")
         facts["first_author"] = await firstAuthor(among: here) ?? author.id
         guard let saved = here.first(where: { $0.name == label }), saved.parts.count >= parts
         else {

@@ -41,7 +41,7 @@ struct Authorship {
             remedy =
                 takeover == nil
                 ? "to replace \(other), restore its data here, and then \(command)"
-                : "if a replica here has replaced \(other) in production, add --replica-of \(ShellText.word(other))"
+                : "if this host has replaced \(other) in production, as its replica or under a new name, add --replica-of \(ShellText.word(other))"
         } else if takeover != nil {
             return author
         }

@@ -110,6 +110,8 @@ package struct TakenBackup: Hashable, Sendable {
     /// Whether every repository is known to have it.
     package var isCopied: Bool = true
     package var isVerified: Bool = false
+    /// Whether its time contradicts the order of the backups.
+    package var isMisdated: Bool = false
     /// All earlier backups whose files its restore reads.
     package var dependencies: [String] = []
 

@@ -42,10 +42,19 @@ struct RetentionPolicy {
             // A suspect backup may turn out to be sound, and the only one for the start of the period.
             keep(backups.map(\.name), points.isEmpty ? .noneUsable : .recent)
         }
-        keep(Self.newest(of: points, inEachOf: retention.daily) { $0 }, .daily)
-        // 1 January 1970 was a Thursday, and weeks start on Monday.
-        keep(Self.newest(of: points, inEachOf: retention.weekly) { ($0 + 3) / 7 }, .weekly)
-        keep(Self.newest(of: points, inEachOf: retention.monthly) { $0 - CivilDate(daysSince1970: $0).day }, .monthly)
+        // The clock of the later backups may have been the wrong one.
+        let misdated: [RecoveryPoint] = backups.filter(\.isMisdated).map {
+            RecoveryPoint(backup: $0.name, time: $0.start, bytes: nil)
+        }
+        for dated in [points, (points + misdated).sorted { $0.time > $1.time }] {
+            keep(Self.newest(of: dated, inEachOf: retention.daily) { $0 }, .daily)
+            // 1 January 1970 was a Thursday, and weeks start on Monday.
+            keep(Self.newest(of: dated, inEachOf: retention.weekly) { ($0 + 3) / 7 }, .weekly)
+            keep(
+                Self.newest(of: dated, inEachOf: retention.monthly) { $0 - CivilDate(daysSince1970: $0).day },
+                .monthly
+            )
+        }
         let verified: [String] = newestFirst.filter { $0.isVerified && $0.author != nil }.map(\.name)
         let sound: Set<String> = Set(points.map(\.backup))
         keep([verified.first, verified.first(where: sound.contains)].compactMap(\.self), .verified)
