@@ -294,7 +294,10 @@ actor StandaloneScheduler {
 
     /// It stops during any problem too, so its service alerts even if no channel works.
     private func sendHeartbeat() async {
-        guard let heartbeatFile, record.problems.isEmpty, record.undelivered.isEmpty, claim(Self.heartbeatJob) else {
+        // A record that cannot be saved would forget each problem.
+        guard let heartbeatFile, record == saved, record.problems.isEmpty, record.undelivered.isEmpty,
+            claim(Self.heartbeatJob)
+        else {
             return
         }
         running.remove(Self.heartbeatJob)
