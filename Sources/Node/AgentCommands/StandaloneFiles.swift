@@ -8,9 +8,11 @@ package struct StandaloneFiles: Codable {
     private let plan: String
     private let commands: String
     private let state: String
+    /// The files with the URLs of its alerts and heartbeat, where they are outside its directory.
+    private let urls: [String]?
 
-    package init(plan: String, commands: String, state: String) {
-        (self.plan, self.commands, self.state) = (plan, commands, state)
+    package init(plan: String, commands: String, state: String, urls: [String] = []) {
+        (self.plan, self.commands, self.state, self.urls) = (plan, commands, state, urls.isEmpty ? nil : urls)
     }
 
     /// `nil` for the configuration of a real agent.
@@ -52,6 +54,6 @@ package struct StandaloneFiles: Codable {
             ),
             ProtectedPath(commands, "the commands file", isPlanFile: true),
             ProtectedPath(state, "the journal", remedy: "move it elsewhere and pass --state-dir"),
-        ]
+        ] + (urls ?? []).map { ProtectedPath($0, "a URL of the plan", isPlanFile: true) }
     }
 }

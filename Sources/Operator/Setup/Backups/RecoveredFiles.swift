@@ -16,8 +16,9 @@ package struct RecoveredFiles: Sendable {
     package init(_ stored: StoredApplication, repository: String, password: String, variables: [String: String])
         throws(CommandFailure)
     {
+        let urls: [String: String] = stored.planFiles.filter { $0.key.hasSuffix(".url") }
         guard let commands = stored.planFiles.first(where: { $0.key.contains(#/\.commands\.ya?ml$/#) }),
-            let source = stored.planFiles.first(where: { $0.key != commands.key }),
+            let source = stored.planFiles.first(where: { $0.key != commands.key && urls[$0.key] == nil }),
             let plan = PlanFile().parse(text: source.value, fileName: source.key).plan, plan.application.isWellFormed,
             let original = try? Tree(yaml: commands.value, rules: .configuration),
             var definition = original["backups"]?[stored.backup.rawValue],
@@ -29,18 +30,18 @@ package struct RecoveredFiles: Sendable {
             )
         }
         let paths = StandalonePaths(plan: source.key, application: plan.application, stateDirectory: nil)
+        let passwordPath: String = passwordFile.hasPrefix("/") ? passwordFile : "\(paths.directory)/\(passwordFile)"
         let storage = try StorageAccess(
             to: repository,
-            keptIn: "\(paths.directory)/\(plan.application).s3",
+            keptIn: "\(URL(fileURLWithPath: passwordPath).deletingLastPathComponent().path)/\(plan.application).s3",
             variables: variables
         )
         Self.point(&definition, to: repository, with: storage.environment)
         var edited: Tree = original
         edited["backups"]?[stored.backup.rawValue] = definition
-        let passwordPath: String = passwordFile.hasPrefix("/") ? passwordFile : "\(paths.directory)/\(passwordFile)"
         let text: String = edited.yaml == original.yaml ? commands.value : edited.yaml
         files =
-            storage.files + [
+            storage.files + urls.map { BackupOutline.File(path: $0, text: $1) } + [
                 BackupOutline.File(path: passwordPath, text: "\(password)\n"),
                 BackupOutline.File(path: commands.key, text: text),
                 BackupOutline.File(path: source.key, text: source.value),

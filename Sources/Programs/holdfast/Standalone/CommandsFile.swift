@@ -42,7 +42,13 @@ struct CommandsFile {
     init(_ paths: StandalonePaths, of plan: Plan) throws(PortError) {
         self.paths = paths
         if let conflict = paths.commandsConflict { throw PortError(.rejected, conflict) }
-        files = StandaloneFiles(plan: paths.plan, commands: paths.commands, state: paths.state)
+        let urls: [String] = ["alerts", "heartbeat"].map { "\(paths.permanent)/\(plan.application).\($0).url" }
+        files = StandaloneFiles(
+            plan: paths.plan,
+            commands: paths.commands,
+            state: paths.state,
+            urls: urls.filter(Client.TextFile.exists)
+        )
         let empty = SideBySide(Sections(HookSection(), ConfiguredResources()), PlanSection())
         contents =
             Client.TextFile.exists(paths.commands)

@@ -83,7 +83,7 @@ actor EmbeddedCluster: StandaloneEngine {
         }
         try requireOwnState(paths)
         try DurableFile.update("\(paths.state)/\(StandalonePaths.planPointer)", to: paths.planName)
-        try DurableFile.update("\(paths.state)/.gitignore", to: "*\n")
+        try paths.hideStateFromGit()
         return store
     }
 
@@ -252,4 +252,8 @@ private struct StandalonePlans: PlanParser {
         reading.plan = reading.plan?.forStandalone
         return reading
     }
+}
+
+extension StandalonePaths {
+    func hideStateFromGit() throws(PortError) { try DurableFile.update("\(state)/.gitignore", to: "*\n") }
 }

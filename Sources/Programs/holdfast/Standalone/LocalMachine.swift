@@ -22,7 +22,10 @@ struct LocalMachine: StandaloneHost {
     }
 
     func writeAgentFile(of region: RegionID, _ plan: Plan, _ paths: StandalonePaths) throws(CommandFailure) {
-        do throws(PortError) { _ = try CommandsFile(paths, of: plan).capabilities(in: region) } catch {
+        do throws(PortError) {
+            _ = try CommandsFile(paths, of: plan).capabilities(in: region)
+            try paths.hideStateFromGit()
+        } catch {
             throw CommandFailure(.failed, error.message)
         }
     }
