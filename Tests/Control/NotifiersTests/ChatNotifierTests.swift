@@ -29,7 +29,9 @@ struct ChatNotifierTests {
         page.link = "https://holdfast.example.com/ack"
         let parameters: Parameters = ["url_file": .text(scratch.file("url")), "timeout": "60s"]
         do {
-            try await factory.notifier(for: Channel(id: "team", uses: .init(kind.rawValue), with: parameters)).deliver(page)
+            try await factory.notifier(for: Channel(id: "team", uses: .init(kind.rawValue), with: parameters)).deliver(
+                page
+            )
         } catch {
             try await receiver.stop()
             throw error
