@@ -451,7 +451,7 @@ let programs: [Target] = [
         [
             "Agent", "AgentCommands", "AgentFile", "AgentState", "CLI", "CPriority", "Client", "ComposeDriver",
             "ConfigurationFile",
-            "Controller", "DNSProviders", "Decision", "Domain", "DriverFactory", "HTTP", "Hooks", "Host",
+            "Controller", "DNSProviders", "Decision", "Domain", "Driver", "DriverFactory", "HTTP", "Hooks", "Host",
             "JournalFormat",
             "LineTransport", "Notifiers", "OperatorAPI", "PlanFile", "Ports", "PostgreSQL", "Program", "Runbook",
             "StoreEtcd", "StoreSQLite", "TLS", arguments, logging, nio, signals,

@@ -33,20 +33,6 @@ package struct ComposeSurvey: Sendable {
     }
 }
 
-/// The Compose application in a repository, for `holdfast recover`.
-package struct StoredApplication: Sendable {
-    package let backup: BackupName
-    package let oldestPoint: Timestamp
-    /// The text of its plan and of its commands file, by path.
-    package let planFiles: [String: String]
-    /// Its containers and data that this host already has.
-    package var existing: [String] = []
-
-    package init(backup: BackupName, oldestPoint: Timestamp, planFiles: [String: String]) {
-        (self.backup, self.oldestPoint, self.planFiles) = (backup, oldestPoint, planFiles)
-    }
-}
-
 extension ComposeDefinition.Check {
     package init(_ url: String, containing text: String?) { self.init(url: url, contains: text) }
 }

@@ -12,18 +12,19 @@ import Setup
 struct RecoverCommand: RunnableCommand, Sendable {
     static let configuration = CommandConfiguration(
         commandName: "recover",
-        abstract: "Rebuilds a Docker Compose application on a blank server.",
+        abstract: "Rebuilds a lost server's data or Docker Compose application on a blank server.",
         discussion: """
             It reads the plan from the newest backup, runs its restore scenario, takes a backup, and installs the \
             timer. Everything written since the restored backup is lost. After a failure or an interruption, the same \
             command continues.
 
-            It needs root, Docker with Compose, and restic. For S3, set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. \
+            It needs root, restic or pgBackRest, and Docker with Compose or an empty database server, as on the old \
+            server. For S3, set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. \
             It refuses a server that already has the application's containers or data: restore in place there.
             """
     )
 
-    @Argument(help: "The restic repository.") var repository: String
+    @Argument(help: "The repository, as it was given to init.") var repository: String
     @Option(
         help: ArgumentHelp(
             "The repository's password; by default RESTIC_PASSWORD_FILE, RESTIC_PASSWORD or a prompt.",
@@ -60,18 +61,18 @@ struct RecoverCommand: RunnableCommand, Sendable {
         }
         let password: String = try await readPassword(in: environment)
         try await confirmStopped(in: environment)
-        let stored: StoredApplication = try await find(
-            ResticDefinition(repository, password: password),
-            on: environment.requireHost()
-        )
+        let stored: StoredApplication = try await find(with: password, in: environment)
         let files = try RecoveredFiles(
             stored,
             repository: repository,
             password: password,
             variables: environment.variables
         )
-        if !TextFile.exists(files.paths.recovery) {
-            try requireBlank(stored)
+        let server = BlankServer(for: files, on: try environment.requireHost())
+        try await server.requirePackages()
+        let isNew: Bool = !TextFile.exists(files.paths.recovery)
+        if isNew {
+            try await requireBlank(stored, server)
             if let path = files.conflicts.first {
                 throw CommandFailure(.refused, "\(path) exists with other contents; move it away")
             }
@@ -81,11 +82,17 @@ struct RecoverCommand: RunnableCommand, Sendable {
             environment.warn("keeping the existing \(path); to replace it, delete it and repeat this command")
         }
         try files.writeMissing()
+        if isNew {
+            let archive: RecoveredArchive? =
+                server.needsArchive
+                ? try await RecoveredArchive(at: repository, password: password, in: environment) : nil
+            try await server.prepare(with: archive)
+        }
         guard let command = try? RunCommand.parse([files.paths.plan, "restore"]) else { throw .standaloneOnly }
         let session = try StandaloneSession(command, files.paths.plan, open, environment)
         do throws(CommandFailure) {
             try await session.run { () async throws(CommandFailure) in
-                try await restore(stored, by: command, in: session)
+                try await restore(stored, on: server, by: command, in: session)
             }
         } catch {
             var failure: CommandFailure = error
@@ -95,7 +102,7 @@ struct RecoverCommand: RunnableCommand, Sendable {
         environment.print(
             StyledText("\(files.plan.application) is restored. Point its DNS records to this server.", .good)
         )
-        try await resumeBackups(stored.backup, of: files, in: environment)
+        try await resumeBackups(of: files, in: environment)
         try? FileManager.default.removeItem(atPath: files.paths.recovery)
     }
 
@@ -123,22 +130,38 @@ struct RecoverCommand: RunnableCommand, Sendable {
         throw CommandFailure(.refused, "\(risk); stop it there, then add --source-stopped")
     }
 
-    private func find(_ restic: ResticDefinition, on host: any StandaloneHost) async throws(CommandFailure)
+    /// The location has restic's backups, pgBackRest's, or both.
+    private func find(with password: String, in environment: CommandEnvironment) async throws(CommandFailure)
         -> StoredApplication
     {
-        do throws(PortError) { return try await host.application(in: restic) } catch {
-            throw CommandFailure(.failed, error.message)
+        let host: any StandaloneHost = try environment.requireHost()
+        let problem: String
+        do throws(PortError) {
+            return try await host.application(in: ResticDefinition(repository, password: password))
+        } catch {
+            problem = error.message
+        }
+        do throws(CommandFailure) {
+            return try await RecoveredArchive(at: repository, password: password, in: environment).application
+        } catch {
+            throw CommandFailure(.failed, "\(problem)\nif the backups are pgBackRest's: \(error.message)")
         }
     }
 
-    private func requireBlank(_ stored: StoredApplication) throws(CommandFailure) {
-        if stored.existing.isEmpty { return }
+    private func requireBlank(_ stored: StoredApplication, _ server: BlankServer) async throws(CommandFailure) {
+        let existing: [String] = stored.existing + (try await server.existing())
+        if existing.isEmpty { return }
         let remedy: String = "use a blank server, or restore in place with holdfast run"
-        throw CommandFailure(.refused, "this server already has \(stored.existing.joined(separator: ", ")); \(remedy)")
+        throw CommandFailure(.refused, "this server already has \(existing.joined(separator: ", ")); \(remedy)")
     }
 
     /// Starts or resumes the scenario, unless an earlier attempt has completed it.
-    private func restore(_ stored: StoredApplication, by command: RunCommand, in session: StandaloneSession)
+    private func restore(
+        _ stored: StoredApplication,
+        on server: BlankServer,
+        by command: RunCommand,
+        in session: StandaloneSession
+    )
         async throws(CommandFailure)
     {
         let state: StandaloneState = try await session.applyPlan()
@@ -156,7 +179,9 @@ struct RecoverCommand: RunnableCommand, Sendable {
         } else {
             let open: Execution? = own?.ending == nil ? own : nil
             let begun: [StepProgress] = open?.state.steps.filter { $0.attempt > 0 } ?? []
-            if !begun.contains(where: { $0.step.action.backupAction == .switchOver }) { try requireBlank(stored) }
+            if !begun.contains(where: { $0.step.action.backupAction == .switchOver }) {
+                try await requireBlank(stored, server)
+            }
             let id: ExecutionID =
                 state.openExecution.flatMap { $0.state.header.kind == .drill ? nil : $0.id } ?? state.nextExecution
             try TextFile.replace(session.paths.recovery, with: id.rawValue, .ownerOnly)
@@ -181,7 +206,7 @@ struct RecoverCommand: RunnableCommand, Sendable {
         try TextFile.replace(session.paths.recovery, with: Self.restored + to, .ownerOnly)
     }
 
-    private func resumeBackups(_ name: BackupName, of files: RecoveredFiles, in environment: CommandEnvironment)
+    private func resumeBackups(of files: RecoveredFiles, in environment: CommandEnvironment)
         async throws(CommandFailure)
     {
         let home: RegionID? = files.plan.home
@@ -189,8 +214,10 @@ struct RecoverCommand: RunnableCommand, Sendable {
         let backups = try ServerBackups(files.paths, in: environment)
         environment.print(StyledText("taking this server's first backup"))
         let remedy: String = "correct that, and repeat this command; it will not restore again"
-        if let downtime = try await backups.take(name.rawValue, in: home, option: "--take-over", remedy: remedy) {
-            environment.print(StyledText("downtime: \(downtime)"))
+        for name in files.takenNames {
+            if let downtime = try await backups.take(name, in: home, option: "--take-over", remedy: remedy) {
+                environment.print(StyledText("downtime: \(downtime)"))
+            }
         }
         if await backups.installTimer() { return environment.print(StyledText("Backups and drills are scheduled.")) }
         environment.print(

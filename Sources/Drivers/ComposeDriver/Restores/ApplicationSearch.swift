@@ -12,8 +12,8 @@ extension ComposeBackups {
         async throws(PortError) -> StoredApplication
     {
         let (restic, docker): (Restic, Docker) = (Restic(repository), Docker(environment: environment))
-        let engine: Docker.Engine = try await docker.engine()
         let name: BackupName = try await onlySet(in: restic)
+        let engine: Docker.Engine = try await docker.engine()
         let backups: [ResticBackup] = try await restic.backups(of: name, within: Docker.patience).filter {
             $0.point != nil && $0[StoredBackup.projectKey] != nil
         }
@@ -50,7 +50,7 @@ extension ComposeBackups {
             for tag in snapshot.tags where tag.hasPrefix(prefix) { names.insert(String(tag.dropFirst(prefix.count))) }
         }
         guard let name = names.first, names.count == 1 else {
-            let finding: String = names.isEmpty ? "no Compose application" : "several Compose applications"
+            let finding: String = names.isEmpty ? "no backup with a plan" : "several Compose applications"
             throw PortError(.rejected, "\(restic) has \(finding); copy your plan here, and use holdfast run")
         }
         return BackupName(name)

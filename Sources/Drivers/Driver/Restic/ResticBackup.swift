@@ -18,7 +18,7 @@ package struct ResticBackup: Sendable {
 
         fileprivate var shortTree: String { String((tree ?? "").prefix(12)) }
 
-        fileprivate func value(of key: String) -> String? {
+        func value(of key: String) -> String? {
             tags?.first { $0.hasPrefix("\(key)=") }.map { String($0.dropFirstScalars(key.count + 1)) }
         }
 
@@ -189,7 +189,7 @@ extension Restic {
         return (Self.backups(among: all), isWhole)
     }
 
-    private static func backups(among all: [ResticBackup.Snapshot]) -> [ResticBackup] {
+    static func backups(among all: [ResticBackup.Snapshot]) -> [ResticBackup] {
         let groups: [String?: [ResticBackup.Snapshot]] = Dictionary(grouping: all) { $0.value(of: "backup") }
         var backups: [ResticBackup] = groups.compactMap { name, snapshots -> ResticBackup? in
             guard let name, let start = snapshots.first?.value(of: "start").flatMap({ Timestamp($0) }) else {

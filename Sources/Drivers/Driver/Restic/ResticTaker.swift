@@ -140,7 +140,9 @@ package struct ResticTaker: BackupTaker {
         }
         facts["trees"] = saved.trees
         try confirm()
-        try await mark(backup, as: .manifest, facts: facts)
+        let plan: String? = context.storedPlan
+        facts[ResticBackup.planKey] = plan.map { _ in "yes" }
+        try await mark(backup, as: .manifest, facts: facts, content: plan)
         return label
     }
 
@@ -226,10 +228,16 @@ package struct ResticTaker: BackupTaker {
         }
     }
 
-    private func mark(_ backup: ResticBackup, as role: ResticBackup.Role, facts: [String: String] = [:])
+    private func mark(
+        _ backup: ResticBackup,
+        as role: ResticBackup.Role,
+        facts: [String: String] = [:],
+        content file: String? = nil
+    )
         async throws(PortError)
     {
-        let part: ResticContent.Part = .output(of: Command(["echo", backup.name]), named: role.rawValue)
+        let program = Command(file.map { ["cat", $0] } ?? ["echo", backup.name])
+        let part: ResticContent.Part = .output(of: program, named: role.rawValue)
         _ = try await own.save(part, tags: backup.tags(for: role, of: name, facts: facts))
     }
 

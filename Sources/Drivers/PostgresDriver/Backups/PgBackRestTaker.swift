@@ -1,6 +1,7 @@
 import AgentFile
 import Domain
 import Driver
+import FoundationEssentials
 import Host
 import Ports
 
@@ -60,6 +61,7 @@ struct PgBackRestTaker: BackupTaker {
         let usable: [String]? = catalog?.points.map(\.backup)
         let present: [PgBackRestBackup] = try await own.backups()
         let label: String = try await backUp(into: own, after: present, usable: usable)
+        try await attachPlan(to: label, context)
         try confirm()
         try await sign(label, in: own, as: author)
         try await verifyBase(of: label, in: own)
@@ -155,6 +157,21 @@ struct PgBackRestTaker: BackupTaker {
         }
         return added[0].label
     }
+
+    /// The plan has secrets, so it goes neither into a repository that may be unencrypted, nor onto a command line.
+    private func attachPlan(to label: String, _ context: StepContext) async throws(PortError) {
+        guard own.definition.config?.path.hasPrefix("\(StoredPlan.pgBackRestDirectory)/") == true,
+            let json = context.storedPlan.flatMap(FileManager.default.contents)
+        else { return }
+        guard json.count <= Self.maxPlanSize else {
+            return context.print("warning: the plan is too large for pgBackRest, so holdfast recover will not find it")
+        }
+        let variable: String = "\(StoredPlan.annotation)=\(json.base64EncodedString())"
+        try await own.run("annotate", ["--set=\(label)"], environment: ["PGBACKREST_ANNOTATION": variable])
+    }
+
+    /// A variable has at most 128 KiB (execve(2)).
+    private static let maxPlanSize: Int = 90_000
 
     /// Makes it a recovery point.
     private func sign(_ label: String, in repository: PgBackRestRepository, as author: BackupAuthor)

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Follows find-database.sh and repository-folder.sh: what `holdfast init` needs to archive WAL with pgBackRest. Each function takes the data directory first.
+# Follows find-database.sh and repository-folder.sh: what `holdfast init` needs to archive WAL with pgBackRest. Most functions take the data directory first.
 : "${as_owner=}" "${owner=}" "${data=}" "${login=}" "${port=}" "${socket=}"
 
 # shellcheck disable=SC2046 # These are names of variables.
@@ -46,4 +46,36 @@ install_configuration() {
     stage_configuration "$2" "$3"
     mv "$2.new" "$2"
     sync "${2%/*}"
+}
+
+# The rest is for `holdfast recover`.
+describe_pgbackrest() {
+    command -v pgbackrest >/dev/null || refuse "it is not installed"
+    fact version "$(pgbackrest version)"
+    fact home "$(getent passwd postgres | cut -d: -f6)"
+}
+
+# Takes the variables of a repository. Only repo-ls says why its storage is out of reach.
+list_stanzas() {
+    for variable; do export "${variable?}"; done
+    set -- pgbackrest --no-config --io-timeout=15 --log-level-console=off --log-level-stderr=error
+    "$@" repo-ls >/dev/null </dev/null
+    file=$(mktemp)
+    "$@" info --output=json >"$file" </dev/null || { rm "$file"; exit 1; }
+    fact file "$file"
+}
+
+# The owner may have had another ID on the old server.
+adopt_repository() {
+    locate_postgres "$1"
+    $as_owner test -w "$2/$3" || chown -hR "$owner:" "$2/$3"
+    create_folder "$2" "$3"
+}
+
+# Takes the commands that stop the server.
+set_aside() {
+    directory=$1
+    shift
+    "$@" </dev/null
+    mv -T "$directory" "$(mktemp -d "$directory.empty.XXXXXX")"
 }

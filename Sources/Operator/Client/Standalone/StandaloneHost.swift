@@ -29,7 +29,7 @@ package protocol StandaloneHost: Sendable {
     /// What a backup of a running Compose application would contain.
     func survey(_ definition: ComposeDefinition, named name: BackupName) async throws(PortError) -> ComposeSurvey
 
-    /// The Compose application whose backups a repository has.
+    /// The standalone server or Compose application whose backups a restic repository has.
     func application(in repository: ResticDefinition) async throws(PortError) -> StoredApplication
 
     /// Lets the next check of the backups reach that time, as far as that works within a minute.

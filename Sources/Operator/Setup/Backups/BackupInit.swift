@@ -24,6 +24,7 @@ struct BackupInit {
         /// Only with Compose.
         var contents: [ComposeSurvey.Item]?
         var downtime: String?
+        /// The command that recovers on a blank server; `nil` for a hosted database.
         var recover: String?
     }
 
@@ -281,11 +282,12 @@ struct BackupInit {
             drill: hasPassed.map { $0 ? "passed" : "failed" },
             scheduled: isScheduled
         )
-        if let project = outline.project {
+        if let project = outline.project { (view.contents, view.downtime) = (project.survey.items, done.downtime) }
+        if found.engine != .hosted {
             let masked: String = repository.replacing(#/://[^:@]*:.*@/#, with: "://USER:PASSWORD@")
             let recover: String =
                 "holdfast recover \(ShellText.word(masked)) --password-file \(outline.application).password"
-            (view.contents, view.downtime, view.recover) = (project.survey.items, done.downtime, recover)
+            view.recover = recover
             let access: String =
                 repository.hasPrefix("s3:") ? "AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY" : "access to the repository"
             lines.append(StyledText("Keep this command too. It recovers on a blank server that has \(access):"))

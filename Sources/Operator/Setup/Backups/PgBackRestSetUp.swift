@@ -126,9 +126,7 @@ extension PgBackRestSetUp {
         if let directory = storage.directory {
             try await server.call("create_repository", directory, PgBackRestStorage.folder)
         }
-        let variables: [String] = storage.options.map {
-            "PGBACKREST_REPO1_\($0.key.uppercased().replacing("-", with: "_"))=\($0.value)"
-        }
+        let variables: [String] = PgBackRestStorage.variables(for: storage.options)
         let list: [String] = [program[0], "--no-config", "--io-timeout=15", "repo-ls"]
         do throws(CommandFailure) { try await server.call("run_as_owner", more: variables + list) } catch {
             guard mayRedirect, let moved = storage.redirected(by: error.message) else { throw error }
@@ -149,7 +147,7 @@ extension PgBackRestSetUp {
             throw CommandFailure(.usage, "\(outline.path("password")) must hold only the password, in one line")
         }
         let identity: [String] = [
-            "# For \(FlowYAML.quoted(outline.paths.plan)), in \(FlowYAML.quoted(location))", "pg1-path=\(server.data)",
+            PgBackRestConfiguration.heading(plan: outline.paths.plan, location: location), "pg1-path=\(server.data)",
             "repo1-cipher-pass=\(password)",
         ]
         if TextFile.exists(configurationFile) {
@@ -160,10 +158,8 @@ extension PgBackRestSetUp {
         }
         let configuration = PgBackRestConfiguration(
             stanza: outline.application.rawValue,
-            data: server.data,
-            port: server["port"] ?? "",
-            socket: server["socket"].flatMap { $0.hasPrefix("/") ? $0 : nil },
-            repositories: [storage],
+            server: server,
+            storage: storage,
             password: password
         )
         try await server.call("install_configuration", configurationFile, "\(identity[0])\n\(configuration.text)")

@@ -1,3 +1,4 @@
+import AgentFile
 import Client
 import Domain
 
@@ -30,7 +31,7 @@ struct PgBackRestConfiguration {
     let password: String
 
     /// pgBackRest reads a file here only when it is named, so its other users are not affected.
-    static let directory: String = "/etc/holdfast-pgbackrest"
+    static let directory: String = StoredPlan.pgBackRestDirectory
 
     static func file(of stanza: String) -> String { "\(directory)/\(stanza).conf" }
 
@@ -49,6 +50,25 @@ struct PgBackRestConfiguration {
         if let socket { lines.append("lock-path=\(socket)/holdfast-pgbackrest") }
         lines += ["", "[global:backup]", "start-fast=y", "archive-timeout=300", ""]
         return lines.joined(separator: "\n")
+    }
+}
+
+extension PgBackRestConfiguration {
+    /// For a standalone server.
+    init(stanza: String, server: ArchivingServer, storage: [String: String], password: String) {
+        self.init(
+            stanza: stanza,
+            data: server.data,
+            port: server["port"] ?? "",
+            socket: server["socket"].flatMap { $0.hasPrefix("/") ? $0 : nil },
+            repositories: [storage],
+            password: password
+        )
+    }
+
+    /// The first line of a standalone server's.
+    static func heading(plan: String, location: String) -> String {
+        "# For \(FlowYAML.quoted(plan)), in \(FlowYAML.quoted(location))"
     }
 }
 
@@ -99,6 +119,11 @@ struct PgBackRestStorage: Hashable {
         guard !options.values.joined().contains(where: \.isNewline) else {
             throw ArchivingObstacle("pgBackRest cannot use a setting with a line break", remedy: Self.otherStorage)
         }
+    }
+
+    /// Such options as `NAME=VALUE`, for a run without a configuration file.
+    static func variables(for options: [String: String]) -> [String] {
+        options.map { "PGBACKREST_REPO1_\($0.key.uppercased().replacing("-", with: "_"))=\($0.value)" }
     }
 
     /// The same bucket in the region that an error of S3 names; `nil` if it names no other.

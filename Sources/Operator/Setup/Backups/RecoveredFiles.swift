@@ -10,19 +10,20 @@ import YAML
 package struct RecoveredFiles: Sendable {
     package let plan: Plan
     package let paths: StandalonePaths
+    /// The commands file, for this repository.
+    let commands: Tree
     private let files: [BackupOutline.File]
 
     /// `variables` are those of the operator's shell.
     package init(_ stored: StoredApplication, repository: String, password: String, variables: [String: String])
         throws(CommandFailure)
     {
-        let urls: [String: String] = stored.planFiles.filter { $0.key.hasSuffix(".url") }
+        let others: [String: String] = stored.planFiles.filter { $0.key.hasSuffix(".url") || $0.key.hasSuffix(".dsn") }
         guard let commands = stored.planFiles.first(where: { $0.key.contains(#/\.commands\.ya?ml$/#) }),
-            let source = stored.planFiles.first(where: { $0.key != commands.key && urls[$0.key] == nil }),
+            let source = stored.planFiles.first(where: { $0.key != commands.key && others[$0.key] == nil }),
             let plan = PlanFile().parse(text: source.value, fileName: source.key).plan, plan.application.isWellFormed,
-            let original = try? Tree(yaml: commands.value, rules: .configuration),
-            var definition = original["backups"]?[stored.backup.rawValue],
-            let passwordFile = definition["restic"]?["password_file"]?.text
+            plan.scenario("restore") != nil, let original = try? Tree(yaml: commands.value, rules: .configuration),
+            original["backups"]?.entries?.isEmpty == false
         else {
             throw CommandFailure(
                 .failed,
@@ -30,24 +31,35 @@ package struct RecoveredFiles: Sendable {
             )
         }
         let paths = StandalonePaths(plan: source.key, application: plan.application, stateDirectory: nil)
-        let passwordPath: String = passwordFile.hasPrefix("/") ? passwordFile : "\(paths.directory)/\(passwordFile)"
+        let sets: [Tree.Entry] = original["backups"]?.entries ?? []
+        // Sets in another repository stay as they are.
+        let own: Tree? =
+            (sets.first { $0.key == stored.backup?.rawValue }?.value.restic) ?? sets.firstNonNil(\.value.restic)
+        let named: String = own?["password_file"]?.text ?? "\(plan.application).password"
+        let passwordPath: String = named.hasPrefix("/") ? named : "\(paths.directory)/\(named)"
         let storage = try StorageAccess(
             to: repository,
             keptIn: "\(URL(fileURLWithPath: passwordPath).deletingLastPathComponent().path)/\(plan.application).s3",
             variables: variables
         )
-        Self.point(&definition, to: repository, with: storage.environment)
         var edited: Tree = original
-        edited["backups"]?[stored.backup.rawValue] = definition
+        for set in sets where own != nil && set.value.restic?["repository"]?.text == own?["repository"]?.text {
+            edited["backups"]?[set.key] = Self.pointing(set.value, to: repository, with: storage.environment)
+        }
         let text: String = edited.yaml == original.yaml ? commands.value : edited.yaml
         files =
-            storage.files + urls.map { BackupOutline.File(path: $0, text: $1) } + [
+            storage.files + others.map { BackupOutline.File(path: $0, text: $1) } + [
                 BackupOutline.File(path: passwordPath, text: "\(password)\n"),
                 BackupOutline.File(path: commands.key, text: text),
                 BackupOutline.File(path: source.key, text: source.value),
             ]
-        (self.plan, self.paths) = (plan, paths)
+        (self.plan, self.paths, self.commands) = (plan, paths, edited)
     }
+
+    /// The entries under `backups` that Holdfast takes.
+    var takenSets: [Tree.Entry] { (commands["backups"]?.entries ?? []).filter { $0.value["take"] != nil } }
+
+    package var takenNames: [String] { takenSets.map(\.key) }
 
     /// The paths that exist with other contents.
     package var conflicts: [String] { files.filter(\.conflicts).map(\.path) }
@@ -62,19 +74,29 @@ package struct RecoveredFiles: Sendable {
         }
     }
 
-    private static func point(_ definition: inout Tree, to repository: String, with variables: [String: String]) {
+    private static func pointing(_ original: Tree, to repository: String, with variables: [String: String]) -> Tree {
+        var definition: Tree = original
         let place: TextPlace = definition.place
         func scalar(_ text: String) -> Tree { Tree(content: .scalar(text, isQuoted: true), place: place) }
-        var environment: Tree = definition["restic"]?["environment"] ?? Tree.table
+        var environment: Tree = definition.restic?["environment"] ?? Tree.table
         // The old server's credentials file is not here.
         for key in [BackupSettings.credentialsVariable, "AWS_PROFILE"] + variables.keys.sorted() {
             environment[key] = variables[key].map(scalar)
         }
-        definition["restic"]?["environment"] = environment.entries?.isEmpty == false ? environment : nil
-        definition["restic"]?["repository"] = scalar(repository)
+        definition.restic?["environment"] = environment.entries?.isEmpty == false ? environment : nil
+        definition.restic?["repository"] = scalar(repository)
         // The repository may have been one of the copies.
-        guard let copies = definition["take"]?["copies"]?.items else { return }
+        guard let copies = definition["take"]?["copies"]?.items else { return definition }
         let others: [Tree] = copies.filter { $0["repository"]?.text != repository }
         definition["take"]?["copies"] = others.isEmpty ? nil : Tree(content: .list(others), place: place)
+        return definition
+    }
+}
+
+extension Tree {
+    /// The repository of an entry under `backups`.
+    var restic: Tree? {
+        get { self["restic"] ?? self["files"]?["restic"] }
+        set { if self["files"] != nil { self["files"]?["restic"] = newValue } else { self["restic"] = newValue } }
     }
 }

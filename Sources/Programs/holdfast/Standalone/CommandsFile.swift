@@ -37,10 +37,11 @@ struct CommandsFile {
     private let paths: StandalonePaths
     private let files: StandaloneFiles
     private let fingerprint: String?
+    private let plan: Plan
     private let contents: SideBySide<Sections, PlanSection>
 
     init(_ paths: StandalonePaths, of plan: Plan) throws(PortError) {
-        self.paths = paths
+        (self.paths, self.plan) = (paths, plan)
         if let conflict = paths.commandsConflict { throw PortError(.rejected, conflict) }
         let urls: [String] = ["alerts", "heartbeat"].map { "\(paths.permanent)/\(plan.application).\($0).url" }
         files = StandaloneFiles(
@@ -95,7 +96,23 @@ struct CommandsFile {
             StandaloneFiles.fingerprintPath(beside: paths.agentFile(of: region)),
             to: fingerprint ?? ""
         )
+        try? storePlan(in: region, hasCompose: resources.backups?.values.contains { $0.compose != nil } == true)
         return capabilities
+    }
+
+    /// Leaves the plan where its backups find it. Those of a Compose application read the files themselves.
+    private func storePlan(in region: RegionID, hasCompose: Bool) throws(PortError) {
+        let file: String = "\(paths.agent(of: region))/\(StoredPlan.file)"
+        guard plan.isSingleSite, !hasCompose else { return _ = try? FileManager.default.removeItem(atPath: file) }
+        let named: [String] = [paths.directory, paths.permanent].flatMap { directory in
+            ["dsn", "alerts.url", "heartbeat.url"].map { "\(directory)/\(plan.application).\($0)" }
+        }
+        var texts: [String: String] = [:]
+        for path in [paths.plan, paths.commands] + named where Client.TextFile.exists(path) {
+            guard let text = try? Client.TextFile.read(path) else { return }
+            texts[path] = text
+        }
+        try write(texts, to: file)
     }
 
     private func hooks(of sections: Sections?, at key: String) throws(PortError) -> [HookName: HookDefinition] {

@@ -3,6 +3,7 @@ import AgentFile
 import Client
 import ComposeDriver
 import Domain
+import Driver
 import DriverFactory
 import FoundationEssentials
 import Glibc
@@ -52,7 +53,8 @@ struct LocalMachine: StandaloneHost {
     }
 
     func application(in repository: ResticDefinition) async throws(PortError) -> StoredApplication {
-        try await ComposeBackups.application(in: repository, environment: ProcessInfo.processInfo.environment)
+        if let server = try await Restic(repository).storedServer() { return server }
+        return try await ComposeBackups.application(in: repository, environment: ProcessInfo.processInfo.environment)
     }
 
     func archiveLogs(upTo time: Timestamp, of plan: Plan, _ paths: StandalonePaths, in region: RegionID) async {

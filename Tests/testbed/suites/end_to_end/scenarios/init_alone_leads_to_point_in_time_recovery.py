@@ -190,7 +190,7 @@ def lost_storage_leaves_a_gap_and_a_new_backup(laptop, server, pager):
 
 
 def a_new_server_takes_over(laptop, server, kept):
-    """As in start/backups.md."""
+    """With the files that `init` has listed, instead of `holdfast recover`."""
     expected = orders(server)
     laptop.do(f"tar -cPf /var/backups/kept.tar {' '.join(kept)} && pg_dropcluster --stop 15 main")
     laptop.do("rm -rf shop.* .holdfast /etc/holdfast-pgbackrest /var/lib/postgresql/* /var/tmp/* /var/tmp/.holdfast*")

@@ -1,0 +1,109 @@
+import AgentFile
+import Client
+import Domain
+import FoundationEssentials
+
+/// The pgBackRest repository of a lost server, as a new one reaches it with only its location and password.
+package struct RecoveredArchive: Sendable {
+    private struct Stanza: Decodable {
+        struct Backup: Decodable {
+            struct Times: Decodable { let start: Int64 }
+
+            let timestamp: Times
+            let annotation: [String: String]?
+        }
+
+        let backup: [Backup]
+    }
+
+    private let location: String
+    private let password: String
+    private let storage: PgBackRestStorage
+    private let stanzas: [Stanza]
+
+    /// - Throws: why it cannot be read.
+    package init(at location: String, password: String, in environment: CommandEnvironment) async throws(CommandFailure)
+    {
+        let host: any StandaloneHost = try environment.requireHost()
+        let tool: FoundDatabase = try await FoundDatabase.call(["describe_pgbackrest"], of: .archiving, on: host)
+        let context = PgBackRestStorage.Context(
+            minorVersion: tool["version"].joined().firstMatch(of: #/ 2\.(\d+)/#).flatMap { Int($0.1) } ?? 0,
+            home: tool["home"].joined(),
+            variables: environment.variables,
+            savedKey: ""
+        )
+        var storage: PgBackRestStorage
+        do throws(ArchivingObstacle) { storage = try PgBackRestStorage(location, context) } catch {
+            throw CommandFailure(.failed, error.text)
+        }
+        do throws(CommandFailure) { stanzas = try await Self.read(storage, password, on: host) } catch {
+            guard let moved = storage.redirected(by: error.message) else { throw error }
+            storage = moved
+            stanzas = try await Self.read(moved, password, on: host)
+        }
+        (self.location, self.password, self.storage) = (location, password, storage)
+    }
+
+    /// The answer is in a file, because a week of plans is too long for a script's output.
+    private static func read(_ storage: PgBackRestStorage, _ password: String, on host: any StandaloneHost)
+        async throws(CommandFailure) -> [Stanza]
+    {
+        let options: [String: String] = storage.options.merging(["cipher-type": "aes-256-cbc", "cipher-pass": password])
+        { $1 }
+        let answer: FoundDatabase = try await FoundDatabase.call(
+            ["list_stanzas"] + PgBackRestStorage.variables(for: options),
+            of: .archiving,
+            on: host
+        )
+        let file: String = answer["file"].joined()
+        defer { try? FileManager.default.removeItem(atPath: file) }
+        let stanzas: [Stanza]? = FileManager.default.contents(atPath: file).flatMap {
+            try? JSONDecoder().decode([Stanza].self, from: $0)
+        }
+        guard let stanzas, stanzas.contains(where: { !$0.backup.isEmpty }) else {
+            throw CommandFailure(.failed, "it finds no backup there; check the location and the password")
+        }
+        return stanzas
+    }
+
+    /// As the newest backup describes it.
+    package var application: StoredApplication {
+        get throws(CommandFailure) {
+            let found: [StoredApplication] = stanzas.compactMap { stanza in
+                guard let text = stanza.backup.compactMap({ $0.annotation?[StoredPlan.annotation] }).last,
+                    let files = Data(base64Encoded: text).flatMap(StoredPlan.files),
+                    let oldest = stanza.backup.map(\.timestamp.start).min().flatMap(UInt32.init(exactly:))
+                else { return nil }
+                return StoredApplication(
+                    backup: nil,
+                    oldestPoint: Timestamp(milliseconds: Int64(oldest) * 1000),
+                    planFiles: files
+                )
+            }
+            guard let only = found.first, found.count == 1 else {
+                let finding: String = found.isEmpty ? "no backup has a plan" : "it has the backups of several plans"
+                throw CommandFailure(.failed, "\(finding); copy yours here, and use holdfast run")
+            }
+            return only
+        }
+    }
+
+    /// Writes the configuration for the new, empty server, as `holdfast init` would.
+    func configure(_ server: ArchivingServer, for paths: StandalonePaths, stanza: String) async throws(CommandFailure) {
+        if let directory = storage.directory {
+            try await server.call("adopt_repository", directory, PgBackRestStorage.folder)
+        }
+        let configuration = PgBackRestConfiguration(
+            stanza: stanza,
+            server: server,
+            storage: storage.options,
+            password: password
+        )
+        let heading: String = PgBackRestConfiguration.heading(plan: paths.plan, location: location)
+        try await server.call(
+            "install_configuration",
+            PgBackRestConfiguration.file(of: stanza),
+            "\(heading)\n\(configuration.text)"
+        )
+    }
+}
