@@ -1,7 +1,7 @@
 #!/bin/sh
 # graft DIRECTORY PATH COMMAND...: in a mount namespace, runs the command with the directory at that path, which need not exist.
 set -eu
-mkdir -p -m 700 "$1" root
+(umask 077; mkdir -p "$1" root)
 own=$1 place=$(realpath -m "$2") parent=$(realpath -m "$2")
 shift 2
 # It can be created only within an earlier graft.
