@@ -45,7 +45,7 @@ extension Restic {
         }
         guard let newest = found.first else { return nil }
         // A set that the plan no longer has may be from before it was moved.
-        let names: [Set<String>] = found.map { Set($0.planFiles.keys.map(\.lastPathPart)) }
+        let names: [Set<String>] = found.map { Set($0.planFiles.keys.map { URL(filePath: $0).lastPathComponent }) }
         guard !names.contains(where: names[0].isDisjoint) else {
             throw PortError(
                 .rejected,

@@ -38,7 +38,8 @@ package struct BlankServer: Sendable {
                 for entry in set.value[engine]?.entries ?? [] { settings[entry.key] = entry.value.text }
                 return .engine(engine, settings: settings, hasLog: set.value["take"]?["log_every"] != nil)
             }
-            return files.plan.usedBackups.contains(BackupName(set.key)) ? .elsewhere(BackupName(set.key)) : nil
+            return files.plan.scenario("restore")?.runbook.map(\.action.backup).contains(BackupName(set.key)) == true
+                ? .elsewhere(BackupName(set.key)) : nil
         }
     }
 

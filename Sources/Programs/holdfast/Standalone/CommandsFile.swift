@@ -96,7 +96,10 @@ struct CommandsFile {
             StandaloneFiles.fingerprintPath(beside: paths.agentFile(of: region)),
             to: fingerprint ?? ""
         )
-        try? storePlan(in: region, hasCompose: resources.backups?.values.contains { $0.compose != nil } == true)
+        try? storePlan(
+            in: region,
+            hasCompose: resources.backups?.values.contains { $0.definition.compose != nil } == true
+        )
         return capabilities
     }
 
