@@ -5,14 +5,15 @@ import FoundationEssentials
 package struct StoredApplication: Sendable {
     /// The set in which it was found; `nil` for pgBackRest's.
     package let backup: BackupName?
-    package let oldestPoint: Timestamp
+    /// When its oldest and its newest backup began.
+    package let period: ClosedRange<Timestamp>
     /// The text of its plan, of its commands file and of the small files that they name, by path.
     package let planFiles: [String: String]
     /// The containers and data of a Compose application that this host already has.
     package var existing: [String] = []
 
-    package init(backup: BackupName?, oldestPoint: Timestamp, planFiles: [String: String]) {
-        (self.backup, self.oldestPoint, self.planFiles) = (backup, oldestPoint, planFiles)
+    package init(backup: BackupName?, period: ClosedRange<Timestamp>, planFiles: [String: String]) {
+        (self.backup, self.period, self.planFiles) = (backup, period, planFiles)
     }
 }
 

@@ -86,7 +86,7 @@ struct RecoverCommand: RunnableCommand, Sendable {
             let archive: RecoveredArchive? =
                 server.needsArchive
                 ? try await RecoveredArchive(at: repository, password: password, in: environment) : nil
-            try await server.prepare(with: archive)
+            for change in try await server.prepare(with: archive) { environment.print(StyledText(change)) }
         }
         guard let command = try? RunCommand.parse([files.paths.plan, "restore"]) else { throw .standaloneOnly }
         let session = try StandaloneSession(command, files.paths.plan, open, environment)
@@ -135,17 +135,22 @@ struct RecoverCommand: RunnableCommand, Sendable {
         -> StoredApplication
     {
         let host: any StandaloneHost = try environment.requireHost()
-        let problem: String
+        var (found, problems): ([StoredApplication], [String]) = ([], [])
         do throws(PortError) {
-            return try await host.application(in: ResticDefinition(repository, password: password))
+            found.append(try await host.application(in: ResticDefinition(repository, password: password)))
         } catch {
-            problem = error.message
+            problems.append(error.message)
         }
         do throws(CommandFailure) {
-            return try await RecoveredArchive(at: repository, password: password, in: environment).application
+            found.append(try await RecoveredArchive(at: repository, password: password, in: environment).application)
         } catch {
-            throw CommandFailure(.failed, "\(problem)\nif the backups are pgBackRest's: \(error.message)")
+            problems.append("if the backups are pgBackRest's: \(error.message)")
         }
+        // Dumps from before a change to pgBackRest never expire.
+        guard let newest = found.max(by: { $0.period.upperBound < $1.period.upperBound }) else {
+            throw CommandFailure(.failed, problems.joined(separator: "\n"))
+        }
+        return newest
     }
 
     private func requireBlank(_ stored: StoredApplication, _ server: BlankServer) async throws(CommandFailure) {
@@ -190,7 +195,7 @@ struct RecoverCommand: RunnableCommand, Sendable {
                 options.retry.append(RunOptions.Steps(argument: halt.step.id.rawValue))
             }
             // A blank server has nothing to lose, whichever backup is chosen, and however long its restore takes.
-            let age: Duration = session.environment.now - stored.oldestPoint
+            let age: Duration = session.environment.now - stored.period.lowerBound
             let loss: Duration = LossLimit.offer(for: age + .seconds(86_400))
             try await StandaloneRun(
                 session: session,
@@ -215,6 +220,10 @@ struct RecoverCommand: RunnableCommand, Sendable {
         environment.print(StyledText("taking this server's first backup"))
         let remedy: String = "correct that, and repeat this command; it will not restore again"
         for name in files.takenNames {
+            guard files.restoredNames.contains(name) else {
+                environment.warn("the backups \(name) are not restored, and fail until you take them over")
+                continue
+            }
             if let downtime = try await backups.take(name, in: home, option: "--take-over", remedy: remedy) {
                 environment.print(StyledText("downtime: \(downtime)"))
             }

@@ -41,7 +41,8 @@ struct ComposeInitTests {
         for file in try outline.files(for: "s3:old.example.com/blog", variables: key).suffix(2) {
             texts[file.path] = file.text
         }
-        let stored = StoredApplication(backup: BackupName("app"), oldestPoint: FakeTime().now.wall, planFiles: texts)
+        let now: Timestamp = FakeTime().now.wall
+        let stored = StoredApplication(backup: BackupName("app"), period: now...now, planFiles: texts)
         let files = try RecoveredFiles(stored, repository: "/mnt/blog", password: "word", variables: [:])
         try files.writeMissing()
         let definition: BackupDefinition = try #require(

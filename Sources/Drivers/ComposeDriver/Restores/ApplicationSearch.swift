@@ -21,7 +21,11 @@ extension ComposeBackups {
             throw PortError(.rejected, "\(restic) has no complete backup; try another copy of the repository")
         }
         let manifest: Manifest = try await StoredBackup(restic: restic, backup: newest).manifest()
-        var application = StoredApplication(backup: name, oldestPoint: oldest.time, planFiles: manifest.planFiles)
+        var application = StoredApplication(
+            backup: name,
+            period: oldest.time...newest.start,
+            planFiles: manifest.planFiles
+        )
         let directory = Directory(resolving: manifest.deployment.directory.path)
         for container in try await docker.containers(labelled: Container.directoryLabel)
         where container.project == manifest.deployment.name || container.directory == directory {

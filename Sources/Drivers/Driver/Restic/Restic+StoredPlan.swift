@@ -18,20 +18,22 @@ extension ResticBackup {
 }
 
 extension Restic {
-    /// The standalone server whose backups it has, as the newest of them describes it; `nil` if none carries a plan.
+    /// The standalone server whose backups it has, as the newest of them describes it; `nil` if that carries no plan.
     package func storedServer() async throws(PortError) -> StoredApplication? {
         let all: [ResticBackup.Snapshot] = try await snapshots([], within: ResticTaker.listingLimit).found
         let sets: [[ResticBackup]] = Dictionary(grouping: all) { $0.value(of: "holdfast-set") }.values.map {
             Self.backups(among: $0).filter { $0.point != nil && $0.doubt == nil }
         }
         var found: [StoredApplication] = []
-        let oldest: Timestamp? = sets.compactMap(\.first?.start).min()
-        for backup in sets.compactMap({ $0.last { $0[ResticBackup.planKey] != nil } }).sorted(by: {
-            $0.start > $1.start
-        }) {
-            guard let oldest,
-                let manifest = backup.snapshots.first(where: { $0.value(of: ResticBackup.planKey) != nil })
-            else { continue }
+        let latest: [ResticBackup] = sets.compactMap(\.last).sorted { $0.start > $1.start }
+        // An earlier plan is obsolete, as when a cluster has taken over.
+        guard let last = latest.first, last[ResticBackup.planKey] != nil,
+            let oldest = sets.compactMap(\.first?.start).min()
+        else { return nil }
+        for backup in latest {
+            guard let manifest = backup.snapshots.first(where: { $0.value(of: ResticBackup.planKey) != nil }) else {
+                continue
+            }
             let reading: Command = command(["dump", "--quiet", manifest.id, "/\(ResticBackup.Role.manifest.rawValue)"])
             let output: [UInt8] = try await BackupTool(reading).limitingResticRetries.output(atMost: 16 << 20)
             // Warnings may precede it.
@@ -41,7 +43,9 @@ extension Restic {
                     "the plan in \(backup.name) cannot be read; copy yours here, and use holdfast run"
                 )
             }
-            found.append(StoredApplication(backup: BackupName(backup.setName), oldestPoint: oldest, planFiles: files))
+            found.append(
+                StoredApplication(backup: BackupName(backup.setName), period: oldest...last.start, planFiles: files)
+            )
         }
         guard let newest = found.first else { return nil }
         // A set that the plan no longer has may be from before it was moved.

@@ -33,7 +33,7 @@ package struct ResticBackup: Sendable {
     }
 
     package let name: String
-    let start: Timestamp
+    package let start: Timestamp
     let snapshots: [Snapshot]
     /// Whether it was taken after the first backup of its author's successor.
     var isStale: Bool = false

@@ -72,10 +72,13 @@ adopt_repository() {
     create_folder "$2" "$3"
 }
 
-# Takes the commands that stop the server.
+# Takes the command that stops the server. An empty directory remains, because a link may lead to it.
 set_aside() {
-    directory=$1
+    directory=$(realpath "$1")
     shift
     "$@" </dev/null
-    mv -T "$directory" "$(mktemp -d "$directory.empty.XXXXXX")"
+    place=$(mktemp -d "$directory.empty.XXXXXX")
+    mv -T "$directory" "$place"
+    install -d -m 700 -o "$(stat -c %u "$place")" -g "$(stat -c %g "$place")" "$directory"
+    fact place "$place"
 }

@@ -10,11 +10,11 @@ package struct BlankServer: Sendable {
     /// What a set of backups replaces.
     private enum Subject {
         case directory(String)
-        /// The `server` section of a database.
-        case postgres(Tree, stanza: String?)
+        /// The `server` section of a database. A dump replaces only one database in it.
+        case postgres(Tree, stanza: String?, only: String?)
         case engine(String, settings: [String: String], hasLog: Bool)
-        /// It is not on this host, so it has probably outlived the old one.
-        case elsewhere(BackupName)
+        /// It is not known to be on this host, so it may have outlived the old one.
+        case elsewhere(String)
     }
 
     private let files: RecoveredFiles
@@ -24,27 +24,34 @@ package struct BlankServer: Sendable {
     package init(for files: RecoveredFiles, on host: any StandaloneHost) {
         (self.files, self.host) = (files, host)
         func absolute(_ path: String) -> String { path.hasPrefix("/") ? path : "\(files.paths.directory)/\(path)" }
-        subjects = (files.commands["backups"]?.entries ?? []).filter { $0.value["compose"] == nil }.compactMap { set in
-            if let path = set.value["files"]?["path"]?.text { return .directory(absolute(path)) }
-            if let name = set.value["restore"]?["replaces"]?.text,
-                let server = files.commands["databases"]?[name]?["server"]
+        let overrides: Tree? = files.plan.home.flatMap { files.commands["regions"]?[$0.rawValue] }
+        subjects = files.restoredNames.compactMap { name in
+            let set: Tree? = overrides?["backups"]?[name] ?? files.commands["backups"]?[name]
+            guard set?["compose"] == nil else { return nil }
+            if let path = set?["files"]?["path"]?.text { return .directory(absolute(path)) }
+            if let database = set?["restore"]?["replaces"]?.text,
+                let server = (overrides?["databases"]?[database] ?? files.commands["databases"]?[database])?["server"]
             {
-                let stanza: String? = set.value["pgbackrest"]?["stanza"]?.text
-                let isOwn: Bool = set.value["pgbackrest"]?["config"]?.text == stanza.map(PgBackRestConfiguration.file)
-                return .postgres(server, stanza: isOwn ? stanza : nil)
+                let stanza: String? = set?["pgbackrest"]?["stanza"]?.text
+                let isOwn: Bool = set?["pgbackrest"]?["config"]?.text == stanza.map(PgBackRestConfiguration.file)
+                let isOwnDump: Bool = set?["restic"] != nil && set?["take"] != nil
+                return .postgres(
+                    server,
+                    stanza: isOwn ? stanza : nil,
+                    only: isOwnDump ? set?["restore"]?["database"]?.text : nil
+                )
             }
-            if let engine = host.engines.keys.sorted().first(where: { set.value[$0] != nil }) {
-                var settings: [String: String] = [:]
-                for entry in set.value[engine]?.entries ?? [] { settings[entry.key] = entry.value.text }
-                return .engine(engine, settings: settings, hasLog: set.value["take"]?["log_every"] != nil)
+            guard let engine = host.engines.keys.sorted().first(where: { set?[$0] != nil }) else {
+                return .elsewhere(name)
             }
-            return files.plan.scenario("restore")?.runbook.map(\.action.backup).contains(BackupName(set.key)) == true
-                ? .elsewhere(BackupName(set.key)) : nil
+            var settings: [String: String] = [:]
+            for entry in set?[engine]?.entries ?? [] { settings[entry.key] = entry.value.text }
+            return .engine(engine, settings: settings, hasLog: set?["take"]?["log_every"] != nil)
         }
     }
 
     /// Whether its plan takes backups with pgBackRest, as `holdfast init` has set it up.
-    package var needsArchive: Bool { subjects.contains { if case .postgres(_, _?) = $0 { true } else { false } } }
+    package var needsArchive: Bool { subjects.contains { if case .postgres(_, _?, _) = $0 { true } else { false } } }
 
     /// Names all that are missing at once.
     package func requirePackages() async throws(CommandFailure) {
@@ -52,7 +59,7 @@ package struct BlankServer: Sendable {
         if files.takenSets.contains(where: { $0.value.restic != nil }) { needed.append(("restic", "restic")) }
         for subject in subjects {
             switch subject {
-            case .postgres(let server, let stanza):
+            case .postgres(let server, let stanza, _):
                 let programs: String = server["programs"]?.text ?? ""
                 if !programs.isEmpty {
                     needed.append(("\(programs)/postgres", "the PostgreSQL server for \(programs)"))
@@ -76,7 +83,8 @@ package struct BlankServer: Sendable {
         for subject in subjects {
             switch subject {
             case .directory(let path): if try Self.hasContent(path) { found.append("data in \(path)") }
-            case .postgres(let server, _): found += try await databases(in: server).map { "the database \($0)" }
+            case .postgres(let server, _, let only):
+                found += try await databases(in: server).filter { $0 == only ?? $0 }.map { "the database \($0)" }
             case .engine(let engine, let settings, _):
                 found += try await find(engine, settings).databases.map { "the database \($0)" }
             case .elsewhere(let name):
@@ -90,10 +98,13 @@ package struct BlankServer: Sendable {
     }
 
     /// Does to an empty database server what `holdfast init` has done to the old one. It can be repeated.
-    package func prepare(with archive: RecoveredArchive?) async throws(CommandFailure) {
+    ///
+    /// - Returns: a sentence for each change that the operator should know of.
+    package func prepare(with archive: RecoveredArchive?) async throws(CommandFailure) -> [String] {
+        var changes: [String] = []
         for subject in subjects {
             switch subject {
-            case .postgres(let server, let stanza?):
+            case .postgres(let server, let stanza?, _):
                 let data: String = server["data"]?.text ?? ""
                 guard try Self.hasContent(data) else {
                     if TextFile.exists(PgBackRestConfiguration.file(of: stanza)) { continue }
@@ -101,10 +112,17 @@ package struct BlankServer: Sendable {
                 }
                 let running: FoundDatabase = try await FoundDatabase.call(["postgres", data], on: host)
                 let empty: ArchivingServer = try await ArchivingServer(running, on: host)
+                guard empty["mounted"] == nil else {
+                    throw CommandFailure(
+                        .refused,
+                        "\(data) is a mount point, which a restore cannot replace; mount the disk above it"
+                    )
+                }
                 try await archive?.configure(empty, for: files.paths, stanza: stanza)
                 // Without a data directory, a switch keeps the backup's own settings, which include WAL archiving.
-                try await empty.call("set_aside", more: running["stop"])
-            case .postgres(let server, nil):
+                let moved: FoundDatabase = try await empty.call("set_aside", more: running["stop"])
+                changes.append("moved the empty PostgreSQL server to \(moved["place"].joined())")
+            case .postgres(let server, nil, _):
                 let data: String = server["data"]?.text ?? ""
                 if try Self.hasContent(data) {
                     _ = try await FoundDatabase.call(["add_monitoring_role", data], on: host)
@@ -113,7 +131,7 @@ package struct BlankServer: Sendable {
                 var server: FoundServer = try await find(engine, settings)
                 server.settings = settings
                 do throws(PortError) {
-                    _ = try await host.prepareServer(
+                    changes += try await host.prepareServer(
                         of: engine,
                         server,
                         enablingLog: hasLog && server.log == .needsRestart
@@ -122,13 +140,16 @@ package struct BlankServer: Sendable {
             case .directory, .elsewhere: break
             }
         }
+        return changes
     }
 
     private func databases(in server: Tree) async throws(CommandFailure) -> [String] {
         guard let data = server["data"]?.text, try Self.hasContent(data) else { return [] }
-        let names: [String] = try await FoundDatabase.call(["postgres", data], on: host)["database"]
-        guard names == ["postgres"] else { return names.filter { $0 != "postgres" } }
-        let query: String = "SELECT 'fact database postgres' FROM pg_class WHERE oid >= 16384 LIMIT 1"
+        // An interrupted restore leaves a database with a temporary name.
+        let query: String = """
+            SELECT 'fact database ' || datname FROM pg_database WHERE datname !~ '^template[01]$|_restored_[0-9a-f]+$'
+                AND (datname <> 'postgres' OR EXISTS (SELECT FROM pg_class WHERE oid >= 16384))
+            """
         return try await FoundDatabase.call(["sql", data, query], of: .archiving, on: host)["database"]
     }
 

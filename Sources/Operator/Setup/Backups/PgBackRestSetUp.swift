@@ -146,15 +146,16 @@ extension PgBackRestSetUp {
         guard !password.isEmpty, !password.contains(where: \.isNewline) else {
             throw CommandFailure(.usage, "\(outline.path("password")) must hold only the password, in one line")
         }
-        let identity: [String] = [
-            PgBackRestConfiguration.heading(plan: outline.paths.plan, location: location), "pg1-path=\(server.data)",
-            "repo1-cipher-pass=\(password)",
-        ]
-        if TextFile.exists(configurationFile) {
-            let lines: [String] = try TextFile.read(configurationFile).fields(separatedBy: "\n")
-            if identity.allSatisfy(lines.contains) { return false }
-            let remedy: String = "repeat the options that created it, or choose another --application"
-            throw CommandFailure(.refused, "\(configurationFile) exists with other contents; \(remedy)")
+        let heading: String = PgBackRestConfiguration.heading(plan: outline.paths.plan, location: location)
+        let remedy: String = "repeat the options that created it, or choose another --application"
+        if try PgBackRestConfiguration.exists(
+            at: configurationFile,
+            headed: heading,
+            data: server.data,
+            password: password,
+            remedy: remedy
+        ) {
+            return false
         }
         let configuration = PgBackRestConfiguration(
             stanza: outline.application.rawValue,
@@ -162,7 +163,7 @@ extension PgBackRestSetUp {
             storage: storage,
             password: password
         )
-        try await server.call("install_configuration", configurationFile, "\(identity[0])\n\(configuration.text)")
+        try await server.call("install_configuration", configurationFile, "\(heading)\n\(configuration.text)")
         return true
     }
 

@@ -66,6 +66,16 @@ extension PgBackRestConfiguration {
         )
     }
 
+    /// - Throws: if the file is of another plan, location, server or password.
+    static func exists(at file: String, headed heading: String, data: String, password: String, remedy: String)
+        throws(CommandFailure) -> Bool
+    {
+        guard TextFile.exists(file) else { return false }
+        let lines: [String] = try TextFile.read(file).fields(separatedBy: "\n")
+        if [heading, "pg1-path=\(data)", "repo1-cipher-pass=\(password)"].allSatisfy(lines.contains) { return true }
+        throw CommandFailure(.refused, "\(file) exists with other contents; \(remedy)")
+    }
+
     /// The first line of a standalone server's.
     static func heading(plan: String, location: String) -> String {
         "# For \(FlowYAML.quoted(plan)), in \(FlowYAML.quoted(location))"

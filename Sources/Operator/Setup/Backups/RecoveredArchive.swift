@@ -7,7 +7,7 @@ import FoundationEssentials
 package struct RecoveredArchive: Sendable {
     private struct Stanza: Decodable {
         struct Backup: Decodable {
-            struct Times: Decodable { let start: Int64 }
+            struct Times: Decodable { let start: UInt32 }
 
             let timestamp: Times
             let annotation: [String: String]?
@@ -70,15 +70,14 @@ package struct RecoveredArchive: Sendable {
     package var application: StoredApplication {
         get throws(CommandFailure) {
             let found: [StoredApplication] = stanzas.compactMap { stanza in
-                guard let text = stanza.backup.compactMap({ $0.annotation?[StoredPlan.annotation] }).last,
-                    let files = Data(base64Encoded: text).flatMap(StoredPlan.files),
-                    let oldest = stanza.backup.map(\.timestamp.start).min().flatMap(UInt32.init(exactly:))
+                // An interrupted backup has no author. The plan of an earlier one than the newest is obsolete.
+                let complete: [Stanza.Backup] = stanza.backup.filter { $0.annotation?["holdfast-author"] != nil }
+                let starts: [Timestamp] = complete.map { Timestamp(milliseconds: Int64($0.timestamp.start) * 1000) }
+                guard let text = complete.last?.annotation?[StoredPlan.annotation],
+                    let files = Data(base64Encoded: text).flatMap(StoredPlan.files), let oldest = starts.min(),
+                    let newest = starts.max()
                 else { return nil }
-                return StoredApplication(
-                    backup: nil,
-                    oldestPoint: Timestamp(milliseconds: Int64(oldest) * 1000),
-                    planFiles: files
-                )
+                return StoredApplication(backup: nil, period: oldest...newest, planFiles: files)
             }
             guard let only = found.first, found.count == 1 else {
                 let finding: String = found.isEmpty ? "no backup has a plan" : "it has the backups of several plans"
@@ -90,20 +89,25 @@ package struct RecoveredArchive: Sendable {
 
     /// Writes the configuration for the new, empty server, as `holdfast init` would.
     func configure(_ server: ArchivingServer, for paths: StandalonePaths, stanza: String) async throws(CommandFailure) {
+        let heading: String = PgBackRestConfiguration.heading(plan: paths.plan, location: location)
+        let file: String = PgBackRestConfiguration.file(of: stanza)
+        let isInstalled: Bool = try PgBackRestConfiguration.exists(
+            at: file,
+            headed: heading,
+            data: server.data,
+            password: password,
+            remedy: "move it away"
+        )
         if let directory = storage.directory {
             try await server.call("adopt_repository", directory, PgBackRestStorage.folder)
         }
+        guard !isInstalled else { return }
         let configuration = PgBackRestConfiguration(
             stanza: stanza,
             server: server,
             storage: storage.options,
             password: password
         )
-        let heading: String = PgBackRestConfiguration.heading(plan: paths.plan, location: location)
-        try await server.call(
-            "install_configuration",
-            PgBackRestConfiguration.file(of: stanza),
-            "\(heading)\n\(configuration.text)"
-        )
+        try await server.call("install_configuration", file, "\(heading)\n\(configuration.text)")
     }
 }

@@ -61,6 +61,11 @@ package struct RecoveredFiles: Sendable {
 
     package var takenNames: [String] { takenSets.map(\.key) }
 
+    /// The backups that its `restore` scenario uses.
+    package var restoredNames: [String] {
+        (plan.scenario("restore")?.runbook ?? []).compactMap(\.action.backup?.rawValue).unique
+    }
+
     /// The paths that exist with other contents.
     package var conflicts: [String] { files.filter(\.conflicts).map(\.path) }
 

@@ -17,14 +17,16 @@ def run(laptop):
         programs.run("mount", "-t", "tmpfs", "-o", "mode=755", "tmpfs", place)
     programs.run("mount", "-t", "tmpfs", "tmpfs", "/var/tmp")
     laptop.user = "root"
-    postgres(laptop, "--restart", 1001)
+    postgres(laptop, "--restart", 1001, earlier="--dumps")
     postgres(laptop, "--restart --files /srv/uploads --alerts https://ntfy.example.com/topic", 1001)
     postgres(laptop, "--dumps --files /srv/uploads", 1000)
     mariadb(laptop)
 
 
-def set_up(laptop, options):
+def set_up(laptop, options, earlier=None):
     laptop.do("rm -rf /var/backups/* /srv/* && mkdir /srv/uploads && echo kept >/srv/uploads/note")
+    if earlier:
+        laptop.do(f"{INIT} {earlier} && rm shop.yaml shop.commands.yaml")
     laptop.do(f"{INIT} {options} && cp shop.password /var/backups/password")
 
 
@@ -39,7 +41,7 @@ def expect_protected(laptop):
     laptop.do("rm -rf shop.* .holdfast /etc/holdfast-pgbackrest")
 
 
-def postgres(laptop, options, rows):
+def postgres(laptop, options, rows, earlier=None):
     def create():
         server.create("--no-sync")
         laptop.do("pg_ctlcluster 15 main start")
@@ -51,13 +53,16 @@ def postgres(laptop, options, rows):
     create()
     server.sql("CREATE DATABASE shop")
     server.sql("CREATE TABLE orders AS SELECT generate_series(1, 1000) AS id", "shop")
-    set_up(laptop, options)
+    set_up(laptop, options, earlier)
     server.sql("INSERT INTO orders VALUES (0)", "shop")
     laptop.do("holdfast recovery-points shop.yaml")
     drop()
     lose(laptop)
     create()
     laptop.type(RECOVER.replace("/var/backups/password", "/etc/hostname")).must_be(FAILED, "password")
+    server.sql("CREATE DATABASE shop ALLOW_CONNECTIONS false")
+    laptop.type(RECOVER).must_be(REFUSED, "already has the database shop")
+    server.sql("DROP DATABASE shop")
     laptop.type(RECOVER).must_be(DONE, "is restored")
     expect(server.sql("SELECT count(*) FROM orders", "shop") == str(rows), "the orders are back")
     expect("--files" not in options or laptop.read("/srv/uploads/note") == "kept\n", "so are the files")
