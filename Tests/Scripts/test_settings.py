@@ -68,6 +68,9 @@ READERS = [
     ("channel pagerduty", "PagerDutyNotifier"),
     ("channel slack", "SlackNotifier", "SlackThreadNotifier"),
     ("channel email", "EmailNotifier"),
+    ("channel discord", "ChatNotifier"),
+    ("channel teams", "ChatNotifier"),
+    ("channel ntfy", "ChatNotifier"),
     ("channel statuspage", "StatusPageNotifier"),
     ("channel mastodon", "MastodonNotifier"),
 ]

@@ -22,6 +22,7 @@ BASES = {
     "check cloudwatch.logs": AWS | {"group": "g", "pattern": "p"},
     "check cloudfront": AWS | {"distribution": "E1"},
     "channel webhook": {"url": f"http://127.0.0.1:{PLAIN}/PLACE"},
+    "channel ntfy": {"url_file": "HOME/PLACE.url"},
 }
 #: These need a cluster, a hosted zone or a mail server, and are not tried here.
 UNTRIED = {"check route53.steering", "dns-provider route53", "channel email"}
@@ -55,6 +56,8 @@ def run(laptop):
     expect({kind for kind, names in shared.items() if names} == {*BASES, *UNTRIED}, "BASES has every kind with such a parameter")
     trials = [(kind, name) for kind in BASES for name in [None, *shared[kind]]]
     places = {trial: f"t{number:02}" for number, trial in enumerate(trials)}
+    for place in places.values():
+        laptop.write(f"{place}.url", f"http://127.0.0.1:{PLAIN}/{place}/topic")
     laptop.write("shop.yaml", json.dumps(plan(places)).replace("HOME", str(laptop.home)))
     ready = laptop.type("holdfast ready shop.yaml --output json").view[0]
     drill = laptop.type("holdfast drill run shop.yaml all --output json").view
