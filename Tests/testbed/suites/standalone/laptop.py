@@ -61,8 +61,9 @@ class Laptop(Host):
         return f"LD_PRELOAD={self.file(name)}.so"
 
     def forget(self, *files: str) -> None:
-        """Removes the journal, and these files."""
-        shutil.rmtree(self.home / ".holdfast", ignore_errors=True)
+        """Removes the journal, the note of the last move, and these files."""
+        for place in ".holdfast", ".local/state/holdfast":
+            shutil.rmtree(self.home / place, ignore_errors=True)
         for name in files:
             self.file(name).unlink(missing_ok=True)
 
