@@ -384,7 +384,7 @@ struct StandaloneRun {
             do throws(CommandFailure) {
                 let answer: OperatorAnswer = try await session.cluster.send(command(loss))
                 if case .run(var view) = answer.body {
-                    if isOnBlankServer { view.changes = [] }
+                    if isOnBlankServer { try view.reviewOnBlankServer(isLatest: inputs["to"] == "latest") }
                     session.print(RunText.lines(view, isDryRun: isDryRun))
                 }
                 if case .move(var view) = answer.body {

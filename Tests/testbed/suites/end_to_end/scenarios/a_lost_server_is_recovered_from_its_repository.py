@@ -1,5 +1,7 @@
 """With only the repository and its password, `holdfast recover` brings back PostgreSQL, MariaDB and files, and resumes the backups."""
 
+import re
+
 from testbed.services.postgres import DebianServer
 from testbed.support import programs
 from testbed.support.answer import DONE, FAILED, REFUSED, expect
@@ -17,6 +19,7 @@ def run(laptop):
         programs.run("mount", "-t", "tmpfs", "-o", "mode=755", "tmpfs", place)
     programs.run("mount", "-t", "tmpfs", "tmpfs", "/var/tmp")
     laptop.user = "root"
+    a_suspect_newest_backup_needs_a_choice(laptop)
     postgres(laptop, "--restart", 1001, earlier="--dumps")
     postgres(laptop, "--restart --files /srv/uploads --alerts https://ntfy.example.com/topic", 1001)
     postgres(laptop, "--dumps --files /srv/uploads", 1000)
@@ -39,6 +42,20 @@ def expect_protected(laptop):
     laptop.do("holdfast ready shop.yaml")
     laptop.type(RECOVER).must_be(REFUSED, "already has the database shop")
     laptop.do("rm -rf shop.* .holdfast /etc/holdfast-pgbackrest")
+
+
+def a_suspect_newest_backup_needs_a_choice(laptop):
+    for choice, note in (0, "kept\n"), (1, ""):
+        set_up(laptop, "--files /srv/uploads")
+        laptop.do("seq 100000 >/srv/uploads/large && holdfast agent backup take files --config .holdfast/shop/agents/home/agent.json")
+        laptop.do("rm /srv/uploads/large && : >/srv/uploads/note")
+        laptop.do("holdfast agent backup take files --config .holdfast/shop/agents/home/agent.json")
+        lose(laptop)
+        refusal = laptop.type(RECOVER).must_be(REFUSED, "would be skipped")
+        options = re.findall(r"add (--to [^;\n]+)", refusal.error)[choice]
+        laptop.type(f"{RECOVER} {options}").must_be(DONE, "is restored")
+        expect(laptop.read("/srv/uploads/note") == note, f"{options} restores what it says")
+        laptop.do("rm -rf shop.* .holdfast")
 
 
 def postgres(laptop, options, rows, earlier=None):
