@@ -3,17 +3,22 @@ import Host
 import Synchronization
 
 /// Makes an earlier version of an object the newest one again, with its headers, tags, storage class, key and ACL.
-struct ObjectCopy {
+package struct ObjectCopy {
     let version: S3VersionPage.Version
     let client: ContentClient
-    let acls: ObjectACLs
+    let acls: ObjectACLs?
+
+    /// Without `acls`, the copy is private.
+    package init(version: S3VersionPage.Version, client: ContentClient, acls: ObjectACLs?) {
+        (self.version, self.client, self.acls) = (version, client, acls)
+    }
 
     /// What was uploaded in parts is copied in the same parts. So S3 gives it the same tag, by which others see that it is the same, and
     /// it may have more than 5 GB.
-    func run() async throws(AWSFailure) {
+    package func run() async throws(AWSFailure) {
         let (bucket, start) = (client.bucket, SystemTime().wall)
         let description = try await client.ask(bucket.describing(version))
-        let own = S3Bucket.ownHeaders(in: description) + (try await acls.grants(of: version, by: client))
+        let own = S3Bucket.ownHeaders(in: description) + (try await acls?.grants(of: version, by: client) ?? [])
         guard version.hasParts else {
             _ = try await client.askWithRetries(bucket.copying(version, with: own), about: version.bytes)
             return
@@ -63,11 +68,11 @@ struct ObjectCopy {
 }
 
 /// Reads the ACLs of versions, so that a public object is public again. Where that is not allowed, objects are restored all the same.
-final class ObjectACLs: Sendable {
+package final class ObjectACLs: Sendable {
     private let isRefused = Atomic(false)
     private let print: @Sendable (String) -> Void
 
-    init(print: @escaping @Sendable (String) -> Void) { self.print = print }
+    package init(print: @escaping @Sendable (String) -> Void) { self.print = print }
 
     func grants(of version: S3VersionPage.Version, by client: ContentClient) async throws(AWSFailure) -> [AWSRequest
         .Pair]

@@ -1,4 +1,3 @@
-import Driver
 import AWS
 import AgentFile
 import Domain
@@ -11,16 +10,29 @@ package struct ContentClient: Sendable {
     package let bucket: S3Bucket
     private let client: AWSClient
     private let deadline: Instant?
+    /// Those that a refused request lacks, for the message.
+    private let rights: String
     private let turns = Semaphore(of: ContentClient.maxConcurrent)
 
     /// - Parameters:
     ///   - name: the bucket's.
     ///   - service: how to reach it.
     ///   - deadline: when to give up; `nil` for work that may take hours.
-    init(_ name: String, at service: AWSServiceDefinition, until deadline: Instant? = nil) {
-        self.deadline = deadline
+    package init(_ name: String, at service: AWSServiceDefinition, until deadline: Instant? = nil) {
+        (self.deadline, rights) = (deadline, "the rights for s3.restore (guide, integrations/aws.md)")
         bucket = S3Bucket(name, region: service.regionCode, endpoint: service.origin)
         client = service.makeClient(of: "s3", over: WebClient())
+    }
+
+    init(_ bucket: S3Bucket, by client: AWSClient, needing rights: String) {
+        (self.bucket, self.client, self.rights, deadline) = (bucket, client, rights, nil)
+    }
+
+    /// Sends a request, and gives up after some seconds.
+    func askBriefly(_ request: AWSRequest) async throws(AWSFailure) -> WebResponse {
+        let deadline: Instant = SystemTime().instant + .seconds(12)
+        return try await client.answer(
+            to: request, longest: 1 << 20, within: .seconds(10), until: deadline, refusal: refusal)
     }
 
     /// Sends a request, and repeats it for minutes while the bucket is busy: S3 takes that long to get used to many requests.
@@ -72,7 +84,7 @@ package struct ContentClient: Sendable {
     }
 
     /// Makes a multipart upload, which began no earlier than `start`. `send` returns the tags of its parts, and their size.
-    func upload(
+    package func upload(
         _ key: String,
         with headers: [AWSRequest.Pair] = [],
         since start: Timestamp,
@@ -113,10 +125,10 @@ package struct ContentClient: Sendable {
     }
 
     /// Asks whether the bucket is there. This and the next one do not retry.
-    func checkAccess() async throws(AWSFailure) { _ = try await client.ask(bucket.readingVersioning, refusal: refusal) }
+    package func checkAccess() async throws(AWSFailure) { _ = try await client.ask(bucket.readingVersioning, refusal: refusal) }
 
     /// Refuses a bucket that keeps no versions.
-    func requireVersions() async throws(AWSFailure) {
+    package func requireVersions() async throws(AWSFailure) {
         let response = try await client.ask(bucket.readingVersioning, refusal: refusal)
         guard S3VersionPage.areKept(response) else {
             throw AWSFailure("the bucket keeps no versions, so that nothing can be restored: enable its versioning")
@@ -129,7 +141,7 @@ package struct ContentClient: Sendable {
     ///   - prefix: the beginning of the keys.
     ///   - take: receives a page, and returns whether it wants more.
     /// - Throws: why the list is incomplete, and what `take` throws.
-    func forEachPage(
+    package func forEachPage(
         of prefix: String,
         _ take: (S3VersionPage) async throws(AWSFailure) -> Bool
     ) async throws(AWSFailure) {
@@ -146,7 +158,7 @@ package struct ContentClient: Sendable {
     ///
     /// - Parameter take: receives the newest version of each.
     /// - Throws: why the list is incomplete, and what `take` throws.
-    func forEachObject(
+    package func forEachObject(
         _ take: (S3VersionPage.Version) async throws(AWSFailure) -> Void
     ) async throws(AWSFailure) {
         var key: String?
@@ -178,11 +190,11 @@ package struct ContentClient: Sendable {
             response.body,
             region: response.header("x-amz-bucket-region"),
             from: bucket,
-            needing: "the rights for s3.restore (guide, integrations/aws.md)"
+            needing: rights
         )
     }
 
-    static let maxConcurrent = 64
+    package static let maxConcurrent = 64
     private static let maxTries = 4
     /// S3 copies many times as much.
     private static let minBytesPerSecond: Int64 = 5 << 20
