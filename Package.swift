@@ -193,7 +193,10 @@ let drivers: [Target] = [
     // The protocols for databases and backups, and what their implementations share.
     library(
         "Drivers/Driver",
-        ["AWS", "AgentFile", "AgentState", "ConfigurationFile", "Domain", "HTTP", "Host", "Kubernetes", "Ports"],
+        [
+            "AWS", "AgentFile", "AgentState", "ConfigurationFile", "Cryptography", "Domain", "HTTP", "Host",
+            "Kubernetes", "Ports",
+        ],
         small
     ),
     // Lists the files of a directory, a bucket or a restic repository, and removes their compression and encryption.

@@ -39,7 +39,11 @@ extension ComposeDefinition.Check {
 
 extension ResticDefinition {
     /// For a host that has no password file yet.
-    package init(_ repository: String, password: String) {
-        self.init(repository: repository, passwordFile: ConfiguredPath(""), environment: ["RESTIC_PASSWORD": password])
+    package init(_ repository: String, password: String, variables: [String: String] = [:]) {
+        self.init(
+            repository: repository,
+            passwordFile: ConfiguredPath(""),
+            environment: variables.merging(["RESTIC_PASSWORD": password]) { $1 }
+        )
     }
 }

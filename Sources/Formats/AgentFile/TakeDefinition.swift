@@ -7,6 +7,7 @@ package struct TakeDefinition: Sendable, Codable {
     /// A backup is kept if any of these keeps it.
     package struct Retention: Sendable, Codable {
         package var within: ConfiguredDuration?
+        package var hourly: Int?
         package var daily: Int?
         package var weekly: Int?
         package var monthly: Int?
@@ -60,9 +61,14 @@ package struct TakeDefinition: Sendable, Codable {
             throw PortError(.rejected, "\(key).before: write a program and its arguments")
         }
         if let retention {
-            let counts: [Int] = [retention.daily, retention.weekly, retention.monthly].compactMap(\.self)
+            let counts: [Int] = [retention.hourly, retention.daily, retention.weekly, retention.monthly].compactMap(
+                \.self
+            )
             guard counts.allSatisfy({ $0 > 0 }), retention.within.map({ $0.value > .zero }) ?? !counts.isEmpty else {
-                throw PortError(.rejected, "\(key).retention: set within, daily, weekly or monthly, each above zero")
+                throw PortError(
+                    .rejected,
+                    "\(key).retention: set within, hourly, daily, weekly or monthly, each above zero"
+                )
             }
         }
         guard let repository else {

@@ -73,8 +73,14 @@ struct BackupTestCommand: AsyncParsableCommand {
     func run() async throws {
         let (driver, context, ignored) = try options.load()
         let request = RestoreOptions(queries: queries.all, ignoring: ignored, overrides)
+        let config: String = options.config
         try await unlessStopped {
-            try await context.run { try await RestoreTest(of: driver, context: context).run(request) }
+            try await context.run {
+                try await RestoreTest(of: driver, context: context).run(request)
+                if driver.taker != nil {
+                    try await StandaloneFiles(beside: config)?.testSheet(environment: context.environment)
+                }
+            }
         }
     }
 }

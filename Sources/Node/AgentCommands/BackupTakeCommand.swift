@@ -3,6 +3,7 @@ import ArgumentParser
 import ConfigurationFile
 import Domain
 import Driver
+import Host
 import Ports
 import Program
 
@@ -50,8 +51,10 @@ struct BackupTakeCommand: AsyncParsableCommand {
         (request.isScheduled, request.createsRepositories) = (ifDue, createsRepositories)
         if takeOver { request.takeover = replicaOf.map { .ofReplica(host: $0) } ?? .ofSameData }
         (request.isLogOnly, request.isFinal) = (isLogOnly, try preparesMove(context))
-        try await unlessStopped { [request] in
-            try await context.run { try await TakeWorkflow(of: driver, context: context).run(request) }
+        try await unlessStopped { [request, authorities = options.authorities] in
+            try await context.run {
+                try await TakeWorkflow(of: driver, context: context, authorities: authorities).run(request)
+            }
         }
     }
 
@@ -83,8 +86,24 @@ struct BackupExpireCommand: AsyncParsableCommand {
     func run() async throws {
         let (driver, context, _) = try options.load()
         try StandaloneFiles(beside: options.config)?.requireCurrent(options.config)
-        try await unlessStopped { [dryRun] in
-            try await context.run { try await TakeWorkflow(of: driver, context: context).expire(isDryRun: dryRun) }
+        try await unlessStopped { [dryRun, authorities = options.authorities] in
+            try await context.run {
+                try await TakeWorkflow(of: driver, context: context, authorities: authorities).expire(isDryRun: dryRun)
+            }
+        }
+    }
+}
+
+extension BackupOptions {
+    /// Fingerprints of the CAs that the agent trusts; none for a standalone plan.
+    fileprivate var authorities: [String] {
+        let path: String? = try? AgentConfiguration.read(config) {
+            (file: AgentConfiguration) throws(PortError) -> String in
+            file.certificates(beside: config).trust.path
+        }
+        let text: String = path.flatMap { TextFile.read($0) } ?? ""
+        return text.matches(of: #/BEGIN CERTIFICATE-----([^-]+)/#).prefix(4).map {
+            String(String($0.1.filter { !$0.isWhitespace }).fingerprint, radix: 36)
         }
     }
 }

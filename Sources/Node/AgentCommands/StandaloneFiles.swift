@@ -1,6 +1,9 @@
+import AgentFile
 import Domain
+import Driver
 import FileDriver
 import FoundationEssentials
+import Host
 import Ports
 
 /// The files of a standalone plan. Built-in steps are other processes, so this is stored beside their configuration.
@@ -10,8 +13,11 @@ package struct StandaloneFiles: Codable {
     private let state: String
     /// The files with the URLs of its alerts and heartbeat, where they are outside its directory.
     private let urls: [String]?
+    /// The recovery sheet, if `holdfast recover` could use one.
+    private let sheet: String?
 
-    package init(plan: String, commands: String, state: String, urls: [String] = []) {
+    package init(plan: String, commands: String, state: String, urls: [String] = [], sheet: String? = nil) {
+        self.sheet = sheet
         (self.plan, self.commands, self.state, self.urls) = (plan, commands, state, urls.isEmpty ? nil : urls)
     }
 
@@ -38,6 +44,23 @@ package struct StandaloneFiles: Codable {
         let root: String = ShellText.word(URL(filePath: state).deletingLastPathComponent().path)
         let remedy: String = "first run: holdfast ready \(ShellText.word(plan)) --state-dir \(root)"
         throw PortError(.rejected, "\(commands) has changed since \(configuration) was generated; \(remedy)")
+    }
+
+    /// Opens the repository as a blank server would: with the recovery sheet alone, and without the variables of a shell.
+    func testSheet(environment: [String: String]) async throws(PortError) {
+        guard let sheet, Self.text(of: sheet) != nil else { return }
+        let inherited: [String] = (["PATH", "LD_LIBRARY_PATH", "HOME"] + ComposeDefinition.dockerVariables).compactMap {
+            name in
+            environment[name].map { "\(name)=\($0)" }
+        }
+        let program: String =
+            (try? FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self/exe")) ?? "holdfast"
+        let command = Command(["env", "-i"] + inherited + [program, "recover", sheet, "--dry-run"])
+        do throws(PortError) { _ = try await BackupTool(command, named: "holdfast recover").output(atMost: 0) } catch {
+            let remedy: String =
+                "if the repository or a key has changed, correct \(sheet), and replace your copies of it"
+            throw PortError(error.code, "the recovery sheet does not work: \(error.message); \(remedy)")
+        }
     }
 
     private static func text(of path: String) -> String? {

@@ -27,7 +27,8 @@ struct HoldfastCommand: ParsableCommand {
             CommandGroup(
                 name: "Prepare",
                 subcommands: [
-                    PlanCommand.self, DrillCommand.self, ScheduleCommand.self, DNSCommand.self, NotifyCommand.self,
+                    PlanCommand.self, DrillCommand.self, ScheduleCommand.self, PruneCommand.self, DNSCommand.self,
+                    NotifyCommand.self,
                 ]
             ),
             CommandGroup(

@@ -19,19 +19,24 @@ struct RecoverCommand: RunnableCommand, Sendable {
             command continues.
 
             It needs root, restic or pgBackRest, and Docker with Compose or an empty database server, as on the old \
-            server. For S3, set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. \
+            server. For S3 without a sheet, set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. \
             It refuses a server that already has the application's containers or data: restore in place there.
             """
     )
 
-    @Argument(help: "The repository, as it was given to init.") var repository: String
+    @Argument(help: "The recovery sheet that init has written, or the repository as it was given to init.")
+    var repository: String
+    @OptionGroup var password: RepositoryPassword
     @Option(
         help: ArgumentHelp(
-            "The repository's password; by default RESTIC_PASSWORD_FILE, RESTIC_PASSWORD or a prompt.",
-            valueName: "file"
+            "After an attack: first roll the repository in S3 back to this time. Later versions of its objects are kept.",
+            valueName: "time"
         )
     )
-    var passwordFile: String?
+    var asOf: String?
+    @Flag(help: "Keep this database server's configuration, instead of restoring the lost one's.")
+    var keepConfiguration: Bool = false
+    @Flag(help: "Only read the repository, and check that the packages are installed.") var dryRun: Bool = false
     @Option(help: ArgumentHelp("A time, the name of a backup, or latest.", valueName: "time"))
     var to: String = "latest"
     @Flag(help: "Confirm that the application is stopped on the old server, and stays stopped.")
@@ -43,33 +48,42 @@ struct RecoverCommand: RunnableCommand, Sendable {
     var overrides: [OverrideArgument] = []
     @OptionGroup var output: OutputOptions
 
-    var changesState: Bool { true }
+    var changesState: Bool { !dryRun }
 
     func run(in environment: CommandEnvironment) async throws(CommandFailure) { throw .standaloneOnly }
 
-    func run(opening open: @escaping StandaloneEngine.Open, in environment: CommandEnvironment)
+    func run(opening open: @escaping StandaloneEngine.Open, in shell: CommandEnvironment)
         async throws(CommandFailure)
     {
         guard output.output == .text else {
             throw CommandFailure(.usage, "this command prints only a log; remove --output")
         }
-        guard repository.hasPrefix("/") || repository.contains(":") else {
-            throw CommandFailure(
-                .usage,
-                "write the repository as an absolute path, or like s3:s3.amazonaws.com/BUCKET/PATH"
-            )
+        if dryRun, asOf != nil {
+            throw CommandFailure(.usage, "--as-of changes the repository; remove it or --dry-run")
         }
-        let password: String = try await readPassword(in: environment)
-        try await confirmStopped(in: environment)
-        let stored: StoredApplication = try await find(with: password, in: environment)
+        let sheet: RecoverySheet = try await readSheet(in: shell)
+        let environment: CommandEnvironment = sheet.environment(from: shell)
+        if !dryRun { try await confirmStopped(in: environment) }
+        if let asOf {
+            try await RepositoryRollback(sheet: sheet, environment: environment).run(to: asOf) {
+                await stateOnThisHost(by: sheet, in: environment)
+            }
+        }
+        let stored: StoredApplication = try await find(by: sheet, in: environment)
         let files = try RecoveredFiles(
             stored,
-            repository: repository,
-            password: password,
+            repository: sheet.repository,
+            password: sheet.password,
             variables: environment.variables
         )
         let server = BlankServer(for: files, on: try environment.requireHost())
         try await server.requirePackages()
+        guard !dryRun else {
+            let newest: String = stored.period.upperBound.text
+            return environment.print(
+                StyledText("\(sheet.location) has the plan of \(files.plan.application), and a backup of \(newest)")
+            )
+        }
         let isNew: Bool = !TextFile.exists(files.paths.recovery)
         if isNew {
             try await requireBlank(stored, server)
@@ -85,7 +99,10 @@ struct RecoverCommand: RunnableCommand, Sendable {
         if isNew {
             let archive: RecoveredArchive? =
                 server.needsArchive
-                ? try await RecoveredArchive(at: repository, password: password, in: environment) : nil
+                ? try await RecoveredArchive(at: sheet.repository, password: sheet.password, in: environment) : nil
+            if !keepConfiguration {
+                for change in try await server.restoreConfiguration() { environment.print(StyledText(change)) }
+            }
             for change in try await server.prepare(with: archive) { environment.print(StyledText(change)) }
         }
         guard let command = try? RunCommand.parse([files.paths.plan, "restore"]) else { throw .standaloneOnly }
@@ -102,22 +119,26 @@ struct RecoverCommand: RunnableCommand, Sendable {
         environment.print(
             StyledText("\(files.plan.application) is restored. Point its DNS records to this server.", .good)
         )
+        try sheet.write(for: files.plan.application, session.paths)
         try await resumeBackups(of: files, in: environment)
         try? FileManager.default.removeItem(atPath: files.paths.recovery)
     }
 
-    private func readPassword(in environment: CommandEnvironment) async throws(CommandFailure) -> String {
-        if let file = passwordFile ?? environment.variables["RESTIC_PASSWORD_FILE"], !file.isEmpty {
-            return try TextFile.read(file).trimming(while: \.isWhitespace)
+    private func readSheet(in environment: CommandEnvironment) async throws(CommandFailure) -> RecoverySheet {
+        if TextFile.exists(repository), !TextFile.exists("\(repository)/.") {
+            return try RecoverySheet(reading: repository).preferringKey(in: environment.variables)
         }
-        if let password = environment.variables["RESTIC_PASSWORD"], !password.isEmpty { return password }
-        guard environment.terminal.isInteractive else {
+        guard repository.hasPrefix("/") || repository.contains(":") else {
             throw CommandFailure(
                 .usage,
-                "the repository's password is missing; add --password-file, or set RESTIC_PASSWORD"
+                "name a recovery sheet, or write the repository as an absolute path, or like s3:s3.amazonaws.com/BUCKET/PATH"
             )
         }
-        return try await environment.hiddenLine(for: ScenarioInput(id: InputID("password")))
+        return RecoverySheet(
+            repository: repository,
+            password: try await password.read(in: environment),
+            variables: environment.variables
+        )
     }
 
     private func confirmStopped(in environment: CommandEnvironment) async throws(CommandFailure) {
@@ -131,18 +152,28 @@ struct RecoverCommand: RunnableCommand, Sendable {
     }
 
     /// The location has restic's backups, pgBackRest's, or both.
-    private func find(with password: String, in environment: CommandEnvironment) async throws(CommandFailure)
+    private func find(by sheet: RecoverySheet, in environment: CommandEnvironment) async throws(CommandFailure)
         -> StoredApplication
     {
         let host: any StandaloneHost = try environment.requireHost()
         var (found, problems): ([StoredApplication], [String]) = ([], [])
         do throws(PortError) {
-            found.append(try await host.application(in: ResticDefinition(repository, password: password)))
+            found.append(
+                try await host.application(
+                    in: ResticDefinition(
+                        sheet.repository,
+                        password: sheet.password,
+                        variables: sheet.variables
+                    )
+                )
+            )
         } catch {
             problems.append(error.message)
         }
         do throws(CommandFailure) {
-            found.append(try await RecoveredArchive(at: repository, password: password, in: environment).application)
+            found.append(
+                try await RecoveredArchive(at: sheet.repository, password: sheet.password, in: environment).application
+            )
         } catch {
             problems.append("if the backups are pgBackRest's: \(error.message)")
         }
@@ -151,6 +182,19 @@ struct RecoverCommand: RunnableCommand, Sendable {
             throw CommandFailure(.failed, problems.joined(separator: "\n"))
         }
         return newest
+    }
+
+    /// The directory in which this host runs the repository's plan, or has begun to recover it.
+    private func stateOnThisHost(by sheet: RecoverySheet, in environment: CommandEnvironment) async -> String? {
+        guard let stored = try? await find(by: sheet, in: environment),
+            let files = try? RecoveredFiles(
+                stored,
+                repository: sheet.repository,
+                password: sheet.password,
+                variables: [:]
+            )
+        else { return nil }
+        return TextFile.exists(files.paths.agents) ? files.paths.state : nil
     }
 
     private func requireBlank(_ stored: StoredApplication, _ server: BlankServer) async throws(CommandFailure) {
@@ -224,7 +268,7 @@ struct RecoverCommand: RunnableCommand, Sendable {
                 environment.warn("the backups \(name) are not restored, and fail until you take them over")
                 continue
             }
-            if let downtime = try await backups.take(name, in: home, option: "--take-over", remedy: remedy) {
+            if let downtime = try await backups.take(name, in: home, option: "--take-over", remedy: remedy).downtime {
                 environment.print(StyledText("downtime: \(downtime)"))
             }
         }

@@ -12,6 +12,8 @@ package struct AWSFailure: Error, Hashable, Sendable {
     package var isArchived = false
     /// The service's error code, if it rejected the request.
     package private(set) var code: String?
+    /// Where the bucket is, if the request has named another region.
+    package internal(set) var region: String?
 
     package init(_ message: String, isOurs: Bool = false, isTransient: Bool = false) {
         self.message = message

@@ -18,14 +18,22 @@ struct AuthorshipTests {
         on host: String = "second",
         after earlier: [BackupAuthor],
         by takeover: BackupTakeover? = nil,
-        hasRestored: Bool = false
+        hasRestored: Bool = false,
+        identity: String? = nil
     ) -> String {
         let backups = earlier.enumerated().map { index, author in
             var backup = TakenBackup(name: "\(index)", start: Timestamp(milliseconds: Int64(index)), author: author)
-            backup.host = "first"
+            (backup.host, backup.identity) = ("first", "production")
             return backup
         }
-        let authorship = Authorship(name: "main", own: own, formerID: "former", host: host, hasRestored: hasRestored)
+        let authorship = Authorship(
+            name: "main",
+            own: own,
+            formerID: "former",
+            host: host,
+            hasRestored: hasRestored,
+            identity: identity
+        )
         do { return "takeovers \(try authorship.author(after: backups, by: takeover).takeovers)" } catch {
             return error.message
         }
@@ -38,6 +46,27 @@ struct AuthorshipTests {
         #expect(verdict(production, after: [old]) == "takeovers 0")
         #expect(verdict(production, after: [production, old]) == "takeovers 0")
         #expect(verdict(production, after: [author("former", of: nil)]) == "takeovers 0")
+    }
+
+    @Test func aClusterIsKnownByItsAuthorities() {
+        func trusting(_ authorities: Set<String>) -> BackupAuthor {
+            var author = author(of: "acme")
+            author.authorities = authorities
+            return author
+        }
+        #expect(verdict(trusting(["b"]), after: [trusting(["a"]), trusting([])]).contains("another CA"))
+        #expect(verdict(trusting(["b"]), after: [trusting(["a"]), trusting(["a", "b"])]) == "takeovers 0")
+        #expect(verdict(trusting(["b"]), after: [trusting([])]) == "takeovers 0")
+    }
+
+    @Test func aNamesakeWithOtherDataCannotTakeOver() {
+        let (new, earlier) = (author("new", of: nil), [author("old", of: nil)])
+        #expect(
+            verdict(new, on: "first", after: earlier, by: .ofSameData, identity: "staging").contains(
+                "has not restored it"
+            )
+        )
+        #expect(verdict(new, on: "first", after: earlier, by: .ofSameData, identity: "production") == "takeovers 1")
     }
 
     @Test func takeoverNeedsEvidenceOfTheSameData() {

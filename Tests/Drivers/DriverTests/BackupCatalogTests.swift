@@ -34,6 +34,14 @@ struct BackupCatalogTests {
 
     private func latest(_ catalog: BackupCatalog) -> String? { try? catalog.select(RestoreOptions()).entry.facts.name }
 
+    @Test(arguments: [nil, "production", "staging"]) func otherDataIsNotRestoredUnasked(own: String?) {
+        var (backups, history) = (good, BackupHistory())
+        (backups[1].identity, history.identity) = ("production", own)
+        let found = catalog(backups, history)
+        #expect(latest(found) == backups[own == "staging" ? 0 : 1].name)
+        #expect(problems(found).contains { $0.contains("other data") } == (own == "staging"))
+    }
+
     @Test(arguments: [
         ("missing /full/1", 0.0, "old"), ("missing /full/1", 4, "old"), ("missing /first/1", 0, "full"),
         ("missing /second/1", 0, "first"), ("bad checksum", 0, "old"), ("bad checksum", 4, "first"),

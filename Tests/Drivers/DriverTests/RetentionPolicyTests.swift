@@ -47,6 +47,17 @@ struct RetentionPolicyTests {
         #expect(try kept("within: 23h") == [216, 240])
     }
 
+    @Test func hourlyKeepsThatManyHoursWithBackups() throws {
+        #expect(try kept("hourly: 3", of: [0, 1, 2, 5, 6]) == [2, 5, 6])
+    }
+
+    @Test func aRecordedPolicyIsReadBackUnchanged() throws {
+        let policy = try #require(
+            RetentionPolicy(try take("{retention: {within: 1h, hourly: 2, daily: 3, weekly: 4, monthly: 5}}"))
+        )
+        #expect(policy.fact == "3600+172800+2+3+4+5" && RetentionPolicy(fact: policy.fact)?.fact == policy.fact)
+    }
+
     @Test func calendarKeepsTheLastOfEachDayWeekAndMonth() throws {
         #expect(try kept("daily: 2", of: [1, 2, 25, 26, 98, 99]) == [26, 99])
         #expect(try kept("weekly: 2") == [144, 240])

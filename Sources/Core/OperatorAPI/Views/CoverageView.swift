@@ -12,6 +12,8 @@ package struct CoverageView: Hashable, Codable, Sendable {
         case database
         /// Data is deleted or corrupted, on the replicas too.
         case damagedData
+        /// An attacker uses the credentials on a host to destroy its data and its backups.
+        case compromisedHost
         /// A deployment breaks the application.
         case badRelease
 
@@ -19,6 +21,7 @@ package struct CoverageView: Hashable, Codable, Sendable {
             switch self {
             case .region, .host, .database: rawValue
             case .damagedData: "damaged data"
+            case .compromisedHost: "compromised host"
             case .badRelease: "bad release"
             }
         }

@@ -43,6 +43,7 @@ package struct BackupCatalog: Sendable {
         entries = backups.sorted { ($0.point.time, $0.name) < ($1.point.time, $1.name) }.map {
             Entry(facts: $0, standing: Self.standing(of: $0, at: now))
         }
+        judgeIdentities(against: history.identity)
         judgeUnrecognizedFiles()
         chooseSeries()
         compareSizes(history)
@@ -133,6 +134,14 @@ package struct BackupCatalog: Sendable {
         }
         if let doubt = backup.doubt { return .suspect(.implausible, doubt) }
         return backup.size == 0 ? .suspect(.shrunken, "it is empty") : .usable
+    }
+
+    /// One backup of this host's data vouches for the rest: regions that were cut off may each have chosen an identity.
+    private mutating func judgeIdentities(against own: String?) {
+        guard let own, !entries.contains(where: { $0.facts.identity == own }) else { return }
+        for index in entries.indices where entries[index].facts.identity != nil && entries[index].isTestable {
+            entries[index].standing = .suspect(.implausible, "it is of other data than this host has backed up")
+        }
     }
 
     /// A file that is named like the backups is a failed one. Checksums and logs have other names.

@@ -36,6 +36,8 @@ package struct BackupFacts: Hashable, Sendable {
     package var file: File?
     package var condition: Condition
     package var origin: Origin = .unknown
+    /// The ``BackupHistory/identity`` of its data, if Holdfast has recorded one.
+    package var identity: String?
     /// What is compared with its predecessors, in bytes; `nil` if that is unknown, or if it is incremental.
     package var size: UInt64?
     /// The disk space that a restored copy needs.

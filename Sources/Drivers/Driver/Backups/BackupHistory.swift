@@ -44,6 +44,8 @@ struct BackupHistory: Hashable, Codable, Sendable {
     var damage: Damage?
     /// The last taken backup to pass a drill on this host.
     var verified: String?
+    /// A random name of the data whose backups this host takes. Each backup in restic has it, and a takeover inherits it.
+    var identity: String?
 
     func size(of backup: BackupFacts) -> Size? {
         let (key, name): (Key, BackupFileName?) = (backup.key, backup.file?.name)

@@ -43,7 +43,7 @@ package struct BackupJudgement: Hashable, Sendable {
     package private(set) var problems: [String] = []
     /// Shown to operators if there are no problems.
     package private(set) var summary: String = "no backup"
-    package private(set) var figures: [String: Double] = [:]
+    package internal(set) var figures: [String: Double] = [:]
     /// The backups that can be restored, the oldest first.
     package let points: [RecoveryPoint]
     package let skipped: [SkippedBackup]

@@ -37,6 +37,12 @@ struct BackupRecords: Sendable {
 
     func store(_ record: TakeRecord) throws(PortError) { try SealedFile.write(record, to: takeFile) }
 
+    var protection: ProtectionRecord {
+        (try? SealedFile.read(ProtectionRecord.self, from: protectionFile)) ?? ProtectionRecord()
+    }
+
+    func store(_ record: ProtectionRecord) throws(PortError) { try SealedFile.write(record, to: protectionFile) }
+
     /// `nil` while another process takes a backup.
     func lockTaking() throws(PortError) -> FileLock? {
         try DurableFile.createDirectory(directory)
@@ -73,6 +79,7 @@ struct BackupRecords: Sendable {
 
     private func file(at time: Timestamp) -> String { "\(directory)/\(time.milliseconds)\(Self.suffix)" }
     private var takeFile: String { "\(directory)/take.json" }
+    private var protectionFile: String { "\(directory)/protection.json" }
     private var historyFile: String { "\(directory)/history.json" }
 
     private static let suffix: String = ".profile.json"

@@ -68,6 +68,10 @@ package struct BackupSet: Sendable {
                 isOffSite: await taker.isOffSite(),
                 at: clock.wall
             )
+            let protection: ProtectionRecord? = await DedicatedThread.run { records?.protection }
+            let maxAge: Duration = max(taker.definition.every?.value ?? .zero, CommandLimits.day) * 2
+            judgement.figures[BackupFigure.immutable.rawValue] = protection?.isProtected(at: clock.wall, maxAge: maxAge)
+                .map { $0 ? 1 : 0 }
         }
         let unsaved: String? = await record {
             $0.minSizePercent = limits.size

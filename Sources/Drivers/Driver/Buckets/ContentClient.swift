@@ -32,7 +32,12 @@ package struct ContentClient: Sendable {
     func askBriefly(_ request: AWSRequest) async throws(AWSFailure) -> WebResponse {
         let deadline: Instant = SystemTime().instant + .seconds(12)
         return try await client.answer(
-            to: request, longest: 1 << 20, within: .seconds(10), until: deadline, refusal: refusal)
+            to: request,
+            longest: 1 << 20,
+            within: .seconds(10),
+            until: deadline,
+            refusal: refusal
+        )
     }
 
     /// Sends a request, and repeats it for minutes while the bucket is busy: S3 takes that long to get used to many requests.
@@ -125,7 +130,9 @@ package struct ContentClient: Sendable {
     }
 
     /// Asks whether the bucket is there. This and the next one do not retry.
-    package func checkAccess() async throws(AWSFailure) { _ = try await client.ask(bucket.readingVersioning, refusal: refusal) }
+    package func checkAccess() async throws(AWSFailure) {
+        _ = try await client.ask(bucket.readingVersioning, refusal: refusal)
+    }
 
     /// Refuses a bucket that keeps no versions.
     package func requireVersions() async throws(AWSFailure) {

@@ -8,7 +8,7 @@ package struct ObjectCopy {
     let client: ContentClient
     let acls: ObjectACLs?
 
-    /// Without `acls`, the copy is private.
+    /// Without `acls`, the copy is private, and one in parts has no tags: both need further rights.
     package init(version: S3VersionPage.Version, client: ContentClient, acls: ObjectACLs?) {
         (self.version, self.client, self.acls) = (version, client, acls)
     }
@@ -23,7 +23,7 @@ package struct ObjectCopy {
             _ = try await client.askWithRetries(bucket.copying(version, with: own), about: version.bytes)
             return
         }
-        let tags = try await client.ask(bucket.readingTags(of: version)).body
+        let tags = acls == nil ? Array("<TagSet/>".utf8) : try await client.ask(bucket.readingTags(of: version)).body
         guard let headers = S3Upload.headers(of: version, description, tags: tags),
             let first = description.header("content-length").flatMap({ Int64($0) })
         else { throw AWSFailure("S3 does not describe version \(version.id)") }

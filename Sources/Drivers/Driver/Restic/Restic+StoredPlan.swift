@@ -49,7 +49,13 @@ extension Restic {
         }
         guard let newest = found.first else { return nil }
         // A set that the plan no longer has may be from before it was moved.
-        let names: [Set<String>] = found.map { Set($0.planFiles.keys.map { URL(filePath: $0).lastPathComponent }) }
+        let names: [Set<String>] = found.map { server in
+            Set(
+                server.planFiles.keys.filter { !$0.hasPrefix(StoredConfiguration.keyPrefix) }.map {
+                    URL(filePath: $0).lastPathComponent
+                }
+            )
+        }
         guard !names.contains(where: names[0].isDisjoint) else {
             throw PortError(
                 .rejected,

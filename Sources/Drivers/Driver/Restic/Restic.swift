@@ -27,8 +27,7 @@ package struct Restic: Sendable, CustomStringConvertible {
     package func location(seenFrom data: String) -> BackupListing.Location? {
         if let directory = definition.directory { return BackupListing.Location(of: directory, seenFrom: data) }
         guard access(data, F_OK) == 0 else { return nil }
-        let isLoopback: Bool = definition.repository.contains(#/(:|://|@)(localhost|127(\.\d+){3}|\[::1\])([:/]|$)/#)
-        return isLoopback ? .sameHost : .remote
+        return definition.repository.namesLoopback ? .sameHost : .remote
     }
 
     /// restic prefers an inherited key to the configured file, so a drill would not test the key that a recovery has.
@@ -147,8 +146,8 @@ package struct Restic: Sendable, CustomStringConvertible {
 
     /// Another set may be pruning the same repository.
     static let lockPatience: Duration = .seconds(300)
-    /// About 40,000 snapshots with their summaries.
-    private static let maxListSize: Int = 32 << 20
+    /// About 120,000 snapshots with their summaries.
+    private static let maxListSize: Int = 96 << 20
 }
 
 extension BackupTool {
@@ -175,4 +174,9 @@ extension PortError {
 
     /// Before 0.17, restic has no exit code for it.
     var isResticLock: Bool { message.contains("already locked") || message.contains("remove stale locks") }
+}
+
+extension String {
+    /// Whether this location of a repository is on this host's loopback interface.
+    var namesLoopback: Bool { contains(#/(:|://|@)(localhost|127(\.\d+){3}|\[::1\])([:/]|$)/#) }
 }

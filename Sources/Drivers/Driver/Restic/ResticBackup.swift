@@ -67,6 +67,9 @@ package struct ResticBackup: Sendable {
     /// Names the backups that one author has taken into one repository. A copy may lag, so others have no common order.
     var series: String? { self["series"] }
 
+    /// See ``BackupHistory/identity``; `nil` for those of 0.1.0.
+    package var identity: String? { self["identity"] }
+
     /// For the manifest: with `--forget`, restic does not tag the snapshots that it alters.
     var trees: String { parts.map(\.shortTree).joined(separator: "+") }
 
@@ -80,7 +83,7 @@ package struct ResticBackup: Sendable {
     package func facts(for source: some ResticSource, condition: BackupFacts.Condition) -> BackupFacts? {
         guard let point else { return nil }
         var facts = BackupFacts(point, condition: condition)
-        facts.doubt = doubt
+        (facts.doubt, facts.identity) = (doubt, identity)
         if let origin = self["origin"], origin != source.origin {
             facts.findings.append(
                 RecoveryFinding(
@@ -123,6 +126,7 @@ package struct ResticBackup: Sendable {
             takeovers: self["takeovers"].flatMap { UInt32($0) } ?? 0
         )
         author.cluster = self["cluster"]
+        author.authorities = Set(self["ca"]?.fields(separatedBy: "+") ?? [])
         return author
     }
 

@@ -31,7 +31,7 @@ extension ResticTaker {
                     guard let purged = paths.first(where: { OpenFile(at: $0) == nil }) else { return batch.facts }
                     throw PortError(.unavailable, "\(purged) was deleted before it was archived")
                 }
-                _ = try await logTaker.save(as: author, context, confirm: confirm) { content }
+                _ = try await logTaker.save(as: author, context, confirm: confirm, isLog: true) { content }
                 log.add(batch)
             }
         }
@@ -39,16 +39,23 @@ extension ResticTaker {
         return log.isCurrent(from: newest, with: files)
     }
 
-    /// The retention period starts from a later backup than any that expires. Earlier ones, such as monthly ones, are
-    /// no longer rolled forward.
     func unneededLog(in repository: Restic, of present: [ResticBackup], without expired: Set<String>)
         async throws(PortError) -> [ResticBackup]
     {
-        guard present.contains(where: { $0[ArchivedLog.startKey] != nil }),
-            let last = present.lastIndex(where: { expired.contains($0.name) && $0.point != nil }),
+        guard !expired.isEmpty, present.contains(where: { $0[ArchivedLog.startKey] != nil }) else { return [] }
+        return ArchivedLog.unneeded(try await logTaker.backups(in: repository), of: present, without: expired)
+    }
+}
+
+extension ArchivedLog {
+    /// The retention period starts from a later backup than any that expires. Earlier ones, such as monthly ones, are
+    /// no longer rolled forward.
+    static func unneeded(_ stored: [ResticBackup], of present: [ResticBackup], without expired: Set<String>)
+        -> [ResticBackup]
+    {
+        guard let last = present.lastIndex(where: { expired.contains($0.name) && $0.point != nil }),
             let first = present[last...].dropFirst().first
         else { return [] }
-        let stored: [ResticBackup] = try await logTaker.backups(in: repository)
         let log = ArchivedLog(stored)
         // The clock may have been set back.
         let linked: Set<String> = Set(

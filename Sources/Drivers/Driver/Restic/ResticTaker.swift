@@ -27,6 +27,8 @@ package struct ResticTaker: BackupTaker {
         }
     }
 
+    package func storages() -> [RepositoryStorage] { ([own] + copies).map(\.storage) }
+
     package func unusableCopies(within limit: Duration) async -> [RecoveryFinding] {
         var findings: [RecoveryFinding] = []
         for (index, copy) in copies.enumerated() {
@@ -98,6 +100,7 @@ package struct ResticTaker: BackupTaker {
             var backup = TakenBackup(name: name, start: instances[0].start, author: authors.first)
             backup.isCopied = isWhole && (authors.isEmpty || authors.count == copies.count + 1)
             backup.host = instances[0].snapshots.first?.hostname
+            backup.identity = instances.firstNonNil(\.identity)
             backup.isMisdated = instances.contains(where: \.isMisdated)
             backup.isVerified = instances.contains(where: \.isVerified)
             return backup
@@ -115,6 +118,7 @@ package struct ResticTaker: BackupTaker {
         as author: BackupAuthor,
         _ context: StepContext,
         confirm: Confirmation,
+        isLog: Bool = false,
         _ content: () async throws(PortError) -> ResticContent
     ) async throws(PortError) -> String {
         let start: Timestamp = SystemTime().wall
@@ -126,7 +130,13 @@ package struct ResticTaker: BackupTaker {
         (facts["end"], facts["parts"], facts["bytes"]) = ("\(SystemTime().wall)", "\(parts)", "\(bytes)")
         (facts["author"], facts["epoch"], facts["takeovers"]) = (author.id, "\(author.epoch)", "\(author.takeovers)")
         (facts["origin"], facts["cluster"]) = (source.origin, author.cluster)
+        facts["ca"] = author.authorities.isEmpty ? nil : author.authorities.sorted().joined(separator: "+")
         let here: [ResticBackup] = try await backups(in: own)
+        let records = BackupRecords(of: name, in: context.directories)
+        let identity: String =
+            here.reversed().firstNonNil(\.identity) ?? records.history.identity
+            ?? String(UInt64.random(in: 1 << 60 ... .max), radix: 16)
+        facts["identity"] = isLog ? nil : identity
         let writing: String = "\(String("\(own) \(author.takeovers) \(author.epoch)".fingerprint, radix: 36))-"
         // A repository that was emptied gets its earlier backups back only afterwards, from a copy.
         let series: String =
@@ -139,10 +149,13 @@ package struct ResticTaker: BackupTaker {
             throw PortError(.unavailable, "\(own) does not list every snapshot of \(label); check its storage")
         }
         facts["trees"] = saved.trees
+        facts[ResticBackup.retentionKey] = isLog ? nil : RetentionPolicy(definition)?.fact ?? "all"
         try confirm()
         let plan: String? = context.storedPlan
         facts[ResticBackup.planKey] = plan.map { _ in "yes" }
         try await mark(backup, as: .manifest, facts: facts, content: plan)
+        // On a full disk, the next backup tries again.
+        if !isLog { try? records.update { $0.identity = identity } }
         return label
     }
 
@@ -152,9 +165,11 @@ package struct ResticTaker: BackupTaker {
             do throws(PortError) {
                 let here: [ResticBackup] = try await backups(in: own)
                 let there: [ResticBackup] = try await listing(ofCopy: copy, matching: here).backups
+                // Where each repository expires at its own time, only an emptied one gets backups back.
+                let fetches: Bool = appendOnly(context).isEmpty || here.count { $0.point != nil } <= 1
                 try await transfer(here, from: own, to: copy, having: there)
-                try await transfer(there, from: copy, to: own, having: here)
-                if definition.logEvery != nil { try await logTaker.exchange(with: copy) }
+                if fetches { try await transfer(there, from: copy, to: own, having: here) }
+                if definition.logEvery != nil { try await logTaker.exchange(with: copy, fetching: fetches) }
                 context.print("\(copy) has every backup")
             } catch {
                 failures.append("the copy to \(copy) failed: \(error.message)")
@@ -163,10 +178,18 @@ package struct ResticTaker: BackupTaker {
         if !failures.isEmpty { throw PortError(.unavailable, failures.joined(separator: "; ")) }
     }
 
-    private func exchange(with copy: Restic) async throws(PortError) {
+    private func exchange(with copy: Restic, fetching fetches: Bool) async throws(PortError) {
         let (here, there): ([ResticBackup], [ResticBackup]) = (try await backups(in: own), try await backups(in: copy))
         try await transfer(here, from: own, to: copy, having: there)
-        try await transfer(there, from: copy, to: own, having: here)
+        if fetches { try await transfer(there, from: copy, to: own, having: here) }
+    }
+
+    /// The repositories from which this host may not delete.
+    private func appendOnly(_ context: StepContext) -> Set<String> {
+        Set(
+            BackupRecords(of: name, in: context.directories).protection.repositories.filter(\.value.refusesDeletion)
+                .keys
+        )
     }
 
     package func markVerified(_ backup: String) async throws(PortError) {
@@ -176,10 +199,13 @@ package struct ResticTaker: BackupTaker {
         try await mark(found, as: .verified)
     }
 
-    package func expire(_ expired: [String], withMaintenance: Bool, patience: Duration, _: StepContext)
+    package func expire(_ expired: [String], withMaintenance: Bool, patience: Duration, _ context: StepContext)
         async throws(PortError) -> Bool
     {
-        let names: Set<String> = Set(expired)
+        let (names, refusing): (Set<String>, Set<String>) = (Set(expired), appendOnly(context))
+        // A copy would get the backups again.
+        let deletable: [Restic] =
+            refusing.contains(own.description) ? [] : (copies + [own]).filter { !refusing.contains($0.description) }
         do throws(PortError) {
             // If the newer backups are damaged, the older ones are needed.
             for repository in [own] + copies where repository.definition.check != false {
@@ -187,16 +213,12 @@ package struct ResticTaker: BackupTaker {
                     throw PortError(error.code, "\(repository): \(error.message)")
                 }
             }
-            for repository in copies + [own] where definition.retention != nil {
+            for repository in deletable where definition.retention != nil {
                 let present: [ResticBackup] = try await backups(in: repository)
                 let unneeded: [ResticBackup] = try await unneededLog(in: repository, of: present, without: names)
-                let ids: [String] = (unneeded + present.filter { names.contains($0.name) }).flatMap(\.snapshots).map(
-                    \.id
-                )
-                for batch in Self.batches(of: ids) {
-                    try await repository.run(["forget", "--quiet"] + batch, patience: patience)
-                }
-                if !ids.isEmpty, let left = try await backups(in: repository).first(where: { names.contains($0.name) })
+                let due: [ResticBackup] = unneeded + present.filter { names.contains($0.name) }
+                try await repository.forget(due, patience: patience)
+                if !due.isEmpty, let left = try await backups(in: repository).first(where: { names.contains($0.name) })
                 {
                     throw PortError(
                         .rejected,
@@ -209,12 +231,17 @@ package struct ResticTaker: BackupTaker {
             if error.isResticLock { return false }
             throw error
         }
+        // Pruning keeps two weeks of all backups.
+        let limit: Int = deletable.isEmpty ? Self.maxSnapshots * 3 : Self.maxSnapshots
         for set in definition.logEvery == nil ? [self] : [self, logTaker] where withMaintenance {
-            guard try await set.backups(in: own).flatMap(\.snapshots).count > Self.maxSnapshots else { continue }
-            let remedy: String = "shorten backups.\(name).take.retention, or start a new repository"
+            guard try await set.backups(in: own).flatMap(\.snapshots).count > limit else { continue }
+            let remedy: String =
+                deletable.isEmpty
+                ? "run holdfast prune on its server"
+                : "shorten backups.\(name).take.retention, or start a new repository"
             throw PortError(
                 .rejected,
-                "\(own) has over \(Self.maxSnapshots) snapshots, and will become too large to list; \(remedy)"
+                "\(own) has over \(limit) snapshots, and will become too large to list; \(remedy)"
             )
         }
         return true
@@ -257,7 +284,7 @@ package struct ResticTaker: BackupTaker {
         }
         let ids: [String] = missing(from: present)
         guard !ids.isEmpty else { return }
-        for batch in Self.batches(of: ids) {
+        for batch in Restic.batches(of: ids) {
             try await source.clearingStaleLocks(patience: Restic.lockPatience) { () async throws(PortError) in
                 try await target.run(["copy", "--quiet"] + batch, environment: source.asSource)
             }
@@ -312,12 +339,7 @@ package struct ResticTaker: BackupTaker {
         }
     }
 
-    /// So many IDs fit on a command line.
-    private static func batches(of ids: [String]) -> [[String]] {
-        stride(from: 0, to: ids.count, by: 500).map { Array(ids[$0...].prefix(500)) }
-    }
-
-    /// About half of what can be listed.
+    /// About a sixth of what can be listed.
     private static let maxSnapshots: Int = 20_000
     static let listingLimit: Duration = .seconds(600)
     /// A lost region must not delay backups for long. restic caches what it has read by then.

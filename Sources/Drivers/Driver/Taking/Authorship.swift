@@ -14,6 +14,8 @@ struct Authorship {
     let host: String?
     /// Whether a copy from these backups is in production here.
     let hasRestored: Bool
+    /// The ``BackupHistory/identity`` of what it has backed up so far.
+    var identity: String?
 
     /// The author of the next backup.
     func author(after backups: [TakenBackup], by takeover: BackupTakeover?) throws(PortError) -> BackupAuthor {
@@ -27,15 +29,22 @@ struct Authorship {
         let cluster: String? = peers.firstNonNil(\.author.cluster).flatMap {
             own.cluster == nil || $0 == own.cluster ? nil : $0
         }
-        let isOwn: Bool = last.id == formerID || last.id == own.id && cluster == nil
+        let known: Set<String> = Set(peers.flatMap(\.author.authorities))
+        let isNamesake: Bool = !known.isEmpty && !own.authorities.isEmpty && known.isDisjoint(with: own.authorities)
+        let isOwn: Bool = last.id == formerID || last.id == own.id && cluster == nil && !isNamesake
         var author: BackupAuthor = own
         author.takeovers = last.takeovers &+ (takeover == nil ? 0 : 1)
         if isOwn, last.epoch <= own.epoch { return author }
         var problem: String = cluster.map { "is of the cluster \($0)" } ?? "is another host's or plan's"
+        if isNamesake, cluster == nil { problem = "is of a cluster with the same name, but another CA" }
         if isOwn { problem = "is of epoch \(last.epoch), not \(own.epoch)" }
         let command: String = "run holdfast-agent backup take \(name) --take-over"
         var remedy: String = "if that same data is now in production here, \(command)"
-        if !isOwn, !hasRestored, let other = newest.host, !peers.contains(where: { $0.backup.host == host }) {
+        // Many hosts have the same name.
+        let hasTaken: Bool = peers.contains {
+            $0.backup.host == host && (identity == nil || $0.backup.identity ?? identity == identity)
+        }
+        if !isOwn, !hasRestored, let other = newest.host, !hasTaken {
             if takeover == .ofReplica(host: other) { return author }
             problem += ", and this host has not restored it"
             remedy =

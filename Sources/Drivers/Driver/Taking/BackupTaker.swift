@@ -19,6 +19,9 @@ package protocol BackupTaker: Sendable {
     /// Whether a repository would survive the loss of this host; `nil` if that is unknown.
     func isOffSite() async -> Bool?
 
+    /// Where its repositories are, its own first; empty if that cannot be found out now.
+    func storages() async -> [RepositoryStorage]
+
     /// The other repositories that could not serve a recovery now.
     func unusableCopies(within limit: Duration) async -> [RecoveryFinding]
 
@@ -54,7 +57,8 @@ package protocol BackupTaker: Sendable {
     /// Records in the repository that this backup has passed a drill. Other regions' retention must know.
     func markVerified(_ backup: String) async throws(PortError)
 
-    /// Deletes these backups from all repositories. Maintenance also reclaims space.
+    /// Deletes these backups from all repositories. Maintenance also reclaims space. One that refuses deletions
+    /// is left to `holdfast prune`.
     ///
     /// - Returns: `false` if another program has locked a repository. One in restic is awaited as long as `patience`.
     func expire(_ backups: [String], withMaintenance: Bool, patience: Duration, _ context: StepContext)
@@ -88,6 +92,8 @@ package struct BackupAuthor: Hashable, Sendable {
     package var takeovers: UInt32
     /// The name of its cluster; `nil` without a fence, and in the backups of 0.1.0.
     package var cluster: String?
+    /// Fingerprints of the CAs that its cluster has had. Unlike the name, no other cluster has them.
+    package var authorities: Set<String> = []
 
     package init(id: String, epoch: UInt64, takeovers: UInt32 = 0) {
         (self.id, self.epoch, self.takeovers) = (id, epoch, takeovers)
@@ -107,6 +113,8 @@ package struct TakenBackup: Hashable, Sendable {
     package var author: BackupAuthor?
     /// The name of the host that has taken it; `nil` if the repository itself refuses other data.
     package var host: String?
+    /// See ``BackupHistory/identity``.
+    package var identity: String?
     /// Whether every repository is known to have it.
     package var isCopied: Bool = true
     package var isVerified: Bool = false

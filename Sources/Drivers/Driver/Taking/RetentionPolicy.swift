@@ -6,7 +6,7 @@ import Host
 struct RetentionPolicy {
     enum Reason: String {
         case recent = "within the retention period"
-        case daily, weekly, monthly
+        case hourly, daily, weekly, monthly
         case verified = "the last to pass a drill"
         case beforeShrinkage = "the last before the data shrank to under half"
         case uncopied = "not yet in every repository"
@@ -15,7 +15,8 @@ struct RetentionPolicy {
         case noneUsable = "no backup is usable"
     }
 
-    private let retention: TakeDefinition.Retention
+    private let within: Duration?
+    private let counts: (hourly: Int, daily: Int, weekly: Int, monthly: Int)
     /// A longer pause between two backups counts only this much, so that neither an outage nor a jump of the clock
     /// expires everything before it.
     private let maxGap: Duration
@@ -23,7 +24,24 @@ struct RetentionPolicy {
     /// `nil` if nothing is ever deleted.
     init?(_ take: TakeDefinition) {
         guard let retention = take.retention else { return nil }
-        (self.retention, maxGap) = (retention, max(take.every?.value ?? .zero, CommandLimits.day) * 2)
+        (within, maxGap) = (retention.within?.value, max(take.every?.value ?? .zero, CommandLimits.day) * 2)
+        counts = (retention.hourly ?? 0, retention.daily ?? 0, retention.weekly ?? 0, retention.monthly ?? 0)
+    }
+
+    /// `nil` for any other text than a ``fact``.
+    init?(fact: String) {
+        let numbers: [Int] = fact.fields(separatedBy: "+").compactMap { UInt32($0) }.map { Int($0) }
+        guard numbers.count == 6 else { return nil }
+        (within, maxGap) = (numbers[0] == 0 ? nil : .seconds(numbers[0]), .seconds(numbers[1]))
+        counts = (numbers[2], numbers[3], numbers[4], numbers[5])
+    }
+
+    /// As a backup records it.
+    var fact: String {
+        let seconds: [Int] = [within ?? .zero, maxGap].map { Int($0.components.seconds) }
+        return (seconds + [counts.hourly, counts.daily, counts.weekly, counts.monthly]).map { "\($0)" }.joined(
+            separator: "+"
+        )
     }
 
     /// Why each backup is kept; the others have expired. `usable` are the catalog's recovery points.
@@ -47,11 +65,12 @@ struct RetentionPolicy {
             RecoveryPoint(backup: $0.name, time: $0.start, bytes: nil)
         }
         for dated in [points, (points + misdated).sorted { $0.time > $1.time }] {
-            keep(Self.newest(of: dated, inEachOf: retention.daily) { $0 }, .daily)
+            keep(Self.newest(of: dated, inEachOf: counts.hourly, counting: .seconds(3600)) { $0 }, .hourly)
+            keep(Self.newest(of: dated, inEachOf: counts.daily) { $0 }, .daily)
             // 1 January 1970 was a Thursday, and weeks start on Monday.
-            keep(Self.newest(of: dated, inEachOf: retention.weekly) { ($0 + 3) / 7 }, .weekly)
+            keep(Self.newest(of: dated, inEachOf: counts.weekly) { ($0 + 3) / 7 }, .weekly)
             keep(
-                Self.newest(of: dated, inEachOf: retention.monthly) { $0 - CivilDate(daysSince1970: $0).day },
+                Self.newest(of: dated, inEachOf: counts.monthly) { $0 - CivilDate(daysSince1970: $0).day },
                 .monthly
             )
         }
@@ -68,7 +87,7 @@ struct RetentionPolicy {
     /// The backup from which the start of the period is restored. The period ends with the newest usable backup.
     /// `nil` if none is that old.
     private func base(among newestFirst: [RecoveryPoint]) -> RecoveryPoint? {
-        guard let within = retention.within?.value else { return newestFirst.first }
+        guard let within else { return newestFirst.first }
         var covered: Duration = .zero
         for (newer, older) in zip(newestFirst, newestFirst.dropFirst()) {
             covered += min(newer.time - older.time, maxGap)
@@ -80,21 +99,26 @@ struct RetentionPolicy {
     /// An unattended drill accepts a shrunken backup that matches production, although production may have been wiped.
     private func lastBeforeShrinkage(among newestFirst: [RecoveryPoint]) -> [String] {
         guard let newest = newestFirst.first else { return [] }
-        let period: Duration = (retention.within?.value ?? .zero) + Self.shrinkageGrace
+        let period: Duration = (within ?? .zero) + Self.shrinkageGrace
         let sized: [RecoveryPoint] = newestFirst.filter { $0.bytes != nil && newest.time - $0.time <= period }
         return zip(sized, sized.dropFirst()).filter { $0.bytes ?? 0 < ($1.bytes ?? 0) / 2 }.map { $1.backup }
     }
 
     private static let shrinkageGrace: Duration = CommandLimits.day * 30
 
-    /// `period` numbers the day, week or month of a day since 1970. Periods without a backup do not count.
-    private static func newest(of newestFirst: [RecoveryPoint], inEachOf count: Int?, period: (Int64) -> Int64)
+    /// `period` numbers the day, week or month of a `unit` since 1970. Periods without a backup do not count.
+    private static func newest(
+        of newestFirst: [RecoveryPoint],
+        inEachOf count: Int,
+        counting unit: Duration = CommandLimits.day,
+        period: (Int64) -> Int64
+    )
         -> [String]
     {
         var seen: Set<Int64> = []
         return newestFirst.filter {
-            seen.insert(period($0.time.milliseconds / CommandLimits.day.wholeMilliseconds)).inserted
+            seen.insert(period($0.time.milliseconds / unit.wholeMilliseconds)).inserted
         }
-        .prefix(count ?? 0).map(\.backup)
+        .prefix(count).map(\.backup)
     }
 }

@@ -8,6 +8,8 @@ import Ports
 struct TakeRecord: Hashable, Codable, Sendable {
     /// Its ``BackupAuthor/id`` without a fence.
     var id: String = String(UInt64.random(in: 1 << 60 ... .max), radix: 16)
+    /// The ``BackupAuthor/authorities`` of its last attempt, which link a new CA to the one before.
+    var authorities: [String]?
     /// The start of its last complete backup, and the data that was in production then.
     var takenAt: Timestamp?
     var generation: DataGeneration?
@@ -62,11 +64,17 @@ package struct TakeSchedule: Sendable {
 
     /// Whether `backup take --if-due` has work.
     package func isDue(at now: Timestamp, comparingPlaces: Bool = true) -> Bool {
-        isBackupDue(at: now, comparingPlaces: comparingPlaces) || isLogDue(at: now)
+        isBackupDue(at: now, comparingPlaces: comparingPlaces) || isLogDue(at: now) || areLocksDue(at: now)
+    }
+
+    private func areLocksDue(at now: Timestamp) -> Bool {
+        guard definition.every != nil, let due = records.protection.dueAt else { return false }
+        // The clock may have been set back.
+        return (due <= now || due - now > ProtectionWorkflow.maxInterval) && (try? generation()) != nil
     }
 
     /// The log is archived even while backups fail, because it continues the last good one.
-    private func isLogDue(at now: Timestamp) -> Bool {
+    func isLogDue(at now: Timestamp) -> Bool {
         guard let interval = definition.logEvery?.value, let due = records.take.logDueAt else { return false }
         // The clock may have been set back.
         return (due <= now || due - now > interval) && (try? generation()) != nil

@@ -30,10 +30,16 @@ package struct TakeWorkflow: Sendable {
     private let records: BackupRecords
     private let ledger: RestoreLedger
     private let repositoryCheck: RepositoryCheck?
+    private let authorities: [String]
     private var finalBackup: FinalBackup { FinalBackup(of: driver.name, in: context.directories) }
+    private var protection: ProtectionWorkflow {
+        ProtectionWorkflow(name: driver.name, taker: taker, records: records, context: context)
+    }
     private let clock = SystemTime()
 
-    package init(of driver: any BackupDriver, context: StepContext) throws(PortError) {
+    /// `authorities` are the fingerprints of the CAs that this agent trusts.
+    package init(of driver: any BackupDriver, context: StepContext, authorities: [String] = []) throws(PortError) {
+        self.authorities = authorities
         guard let taker = driver.taker else {
             throw PortError(.rejected, "Holdfast does not take these backups; add backups.\(driver.name).take")
         }
@@ -54,11 +60,13 @@ package struct TakeWorkflow: Sendable {
             throw PortError(.rejected, "the services are stopped for a planned move; try again in five minutes")
         }
         if options.isLogOnly || options.isScheduled && !schedule.isBackupDue(at: clock.wall) {
+            guard options.isLogOnly || schedule.isLogDue(at: clock.wall) else { return try await renewLocks() }
             if try await continueLog(of: generation, isScheduled: options.isScheduled) { return }
         }
         var record: TakeRecord = records.take
         if schedule.hasNewPlace(since: record) { (record.takenAt, record.attempts) = (nil, 0) }
         record.places = taker.places
+        record.authorities = Array((authorities + (record.authorities ?? [])).unique.prefix(Self.maxAuthorities))
         if record.attempted != generation { (record.attempted, record.attempts) = (generation, 0) }
         record.retryAt = schedule.retryTime(after: record, at: clock.wall)
         record.attempts += 1
@@ -150,11 +158,15 @@ package struct TakeWorkflow: Sendable {
                 try await copyAndCheck(as: author, generation)
                 try finalBackup.extend(at: clock.wall)
             } else {
+                await protection.test(isScheduled: options.isScheduled)
                 try await keepUp(as: author, generation, isScheduled: options.isScheduled, &record)
             }
         } catch {
             failures.append(error)
         }
+        // Copies and pruning add objects too.
+        do throws(PortError) { if !options.isFinal { try await protection.lock() } } catch { failures.append(error) }
+        if options.createsRepositories { protection.report() }
         do throws(PortError) { if !options.isFinal { try await taker.confirmProduction(context) } } catch {
             failures.insert(error, at: 0)
         }
@@ -205,6 +217,7 @@ package struct TakeWorkflow: Sendable {
                     try await taker.copy(as: author, context)
                 }
             }
+            protection.noteCopies()
         } catch {
             failures.append(error)
         }
@@ -279,14 +292,25 @@ package struct TakeWorkflow: Sendable {
         let application: ApplicationID? = taker.definition.application
         var own = BackupAuthor(id: application?.rawValue ?? record.id, epoch: generation.epoch)
         own.cluster = application.flatMap(context.directories.cluster)
+        if own.cluster != nil { own.authorities = Set(authorities + (record.authorities ?? [])) }
         let authorship = Authorship(
             name: driver.name,
             own: own,
             formerID: record.id,
             host: TextFile.read("/proc/sys/kernel/hostname")?.trimming(while: \.isNewline),
-            hasRestored: generation.copy != nil
+            hasRestored: generation.copy != nil,
+            identity: records.history.identity
         )
         return try authorship.author(after: try await taker.inventory(), by: takeover)
+    }
+
+    /// The work between two backups where the database server archives its own log.
+    private func renewLocks() async throws(PortError) {
+        try await protection.lock()
+        // The schedule would take a success for the end of that failure.
+        if let failure = records.take.failure ?? records.take.logFailure {
+            throw PortError(.unavailable, "the last backup failed: \(failure)")
+        }
     }
 
     // MARK: The log
@@ -316,6 +340,8 @@ package struct TakeWorkflow: Sendable {
             try await Self.run(while: confirmation(of: generation)) { () async throws(PortError) in
                 try await taker.copy(as: author, context)
             }
+            // A restore may be waiting for this run.
+            if isScheduled { try await protection.lock() }
             record.logFailure = nil
             try records.store(record)
         } catch {
@@ -385,7 +411,9 @@ package struct TakeWorkflow: Sendable {
                 try isUndisturbed()
                 guard try await taker.expire(expired, withMaintenance: withMaintenance, patience: patience, context)
                 else { return false }
-                for name in expired { context.print("deleted \(name)") }
+                let isLeft: Bool = records.protection.repositories.values.contains(where: \.refusesDeletion)
+                for name in expired where !isLeft { context.print("deleted \(name)") }
+                if isLeft { context.print("\(expired.count) expired backups are left for holdfast prune") }
                 return true
             }
         } catch {
@@ -443,6 +471,7 @@ package struct TakeWorkflow: Sendable {
         try await Precondition(every: pollInterval, condition).hold(during: work)
     }
 
+    private static let maxAuthorities: Int = 8
     private static let pollInterval: Duration = .milliseconds(250)
     /// Keeps the record within one page, which can be rewritten on a full disk.
     private static let maxFailureLength: Int = 700

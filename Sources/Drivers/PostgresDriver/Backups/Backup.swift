@@ -45,6 +45,8 @@ struct Backup: Hashable, Sendable {
     /// `nil` unless Holdfast has taken it with pgBackRest.
     var author: BackupAuthor?
     var doubt: String?
+    /// As ``BackupFacts/identity``.
+    var identity: String?
     /// The earlier backups of pgBackRest that hold some of its files.
     var dependencies: [String] = []
     /// Whether a manifest has recorded the times of this dump, and whether a script with the roles comes with it.

@@ -88,6 +88,7 @@ struct BackupInventory: Sendable {
             facts.dependencies = backup.dependencies
         }
         (facts.condition, facts.origin, facts.doubt) = (backup.condition, backup.origin, backup.doubt)
+        facts.identity = backup.identity
         facts.lacksVerifiedMark = backup.lacksVerifiedMark
         if backup.kind != .full { facts.size = nil }
         return facts

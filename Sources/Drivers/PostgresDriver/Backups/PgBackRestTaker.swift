@@ -44,6 +44,11 @@ struct PgBackRestTaker: BackupTaker {
         return places.contains(.remote) ? true : places.contains(nil) ? nil : false
     }
 
+    func storages() async -> [RepositoryStorage] {
+        guard let settings = try? await PgBackRestSettings.read(for: own, withStorage: true) else { return [] }
+        return ([own] + copies).map { settings.storage(of: $0.number, stanza: own.definition.stanza) }
+    }
+
     func isStandby() async throws(PortError) -> Bool { try await server().session().holds("pg_is_in_recovery()") }
 
     func createRepositories(_: StepContext) async throws(PortError) {

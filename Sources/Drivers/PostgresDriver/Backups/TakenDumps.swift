@@ -96,7 +96,7 @@ struct TakenDumps: BackupSource {
         backup.dump?.hasFingerprints = taken.parts.contains { $0.paths == ["/\(fingerprintFile)"] }
         backup.hasRoles = taken.parts.contains { $0.paths == ["/\(rolesFile)"] }
         (backup.condition, backup.hasExactTimes) = (.intact, true)
-        backup.doubt = taken.doubt
+        (backup.doubt, backup.identity) = (taken.doubt, taken.identity)
         return backup
     }
 

@@ -113,7 +113,13 @@ struct ScheduleRunCommand: RunnableCommand {
         guard output.output == .text else {
             throw CommandFailure(.usage, "this command prints only a log; remove --output")
         }
-        let (plan, paths): (Plan, StandalonePaths) = try options.load(toleratingLint: true)
+        let (plan, found): (Plan, StandalonePaths) = try options.load(toleratingLint: true)
+        try base.requireHost().moveStateOutOfCheckout(found)
+        let paths = StandalonePaths(
+            plan: found.plan,
+            application: plan.application,
+            stateDirectory: found.customStateDirectory
+        )
         try StandaloneSession.requireNotMoved(plan.application, paths)
         let commands: PlanCommands = PlanCommands(file: paths.plan, stateDirectory: paths.customStateDirectory)
         var environment: CommandEnvironment = base

@@ -24,9 +24,9 @@ struct Ownership {
         if engine.isGuardedOnThisHost == true {
             guards.append("a cluster guards \(application): an agent fences it on this host")
         }
-        if let (region, note) = state.forgottenMove {
+        if let (region, note, directory) = state.forgottenMove {
             otherMoves.append(
-                "\(application) was last moved to \(region), but this journal is new, and has \(state.active) active; use the journal of that move, or make \(region) the plan's active region and delete this journal; if \(state.active) serves again, delete \(note)"
+                "\(application) was last moved to \(region), but this journal is new, and has \(state.active) active; use the journal of that move, or make \(region) the plan's active region and delete \(directory); if \(state.active) serves again, delete \(note)"
             )
         }
         for group in state.plan.dns {
@@ -76,5 +76,30 @@ struct Ownership {
                 "if you are certain that nothing else is in charge, add --override readiness"
             throw CommandFailure(.refused, "\(reasons.joined(separator: "; ")) (\(remedy))")
         }
+    }
+}
+
+extension StandaloneSession {
+    /// Each clone of a checkout has its own journal, so one that knows of no move proves nothing. It asks once.
+    func confirmActiveRegion(of state: StandaloneState, as named: RegionID?) async throws(CommandFailure) {
+        let isKnown: Bool = TextFile.exists(paths.lastMove) || TextFile.exists(paths.activeConfirmation)
+        let mustAsk: Bool = paths.externalState != nil && !state.plan.isSingleSite && !isKnown
+        var answer: RegionID? = named
+        if answer == nil, mustAsk, let prompts = Prompts(self) {
+            answer = RegionID(try await prompts.line("Which region serves \(plan.application) now?"))
+        }
+        guard let answer else {
+            guard mustAsk else { return }
+            throw CommandFailure(
+                .refused,
+                "this journal knows of no move, but another clone may have moved \(plan.application); find out which region serves now, and add --active REGION"
+            )
+        }
+        guard answer == state.active else {
+            let remedy: String =
+                "use the journal of the last move, or make \(answer) the plan's active region and delete \(paths.state)"
+            throw CommandFailure(.refused, "this journal has \(state.active) active, not \(answer); \(remedy)")
+        }
+        try? TextFile.replace(paths.activeConfirmation, with: "", .ownerOnly)
     }
 }

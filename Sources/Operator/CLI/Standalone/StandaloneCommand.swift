@@ -103,6 +103,13 @@ struct RunOptions: ParsableArguments {
         )
     )
     var skip: [Steps] = []
+    @Option(
+        help: ArgumentHelp(
+            "Standalone only: confirm that this region serves now. A new journal in a Git checkout asks for it once.",
+            valueName: "region"
+        )
+    )
+    var active: String?
     @Option(help: ArgumentHelp("Standalone only: write the result as JUnit XML.", valueName: "file"))
     var junit: String?
     @Option(
@@ -124,7 +131,7 @@ struct RunOptions: ParsableArguments {
         }
     }
 
-    var isUsed: Bool { !(approve + retry + skip).isEmpty || junit != nil || report != nil }
+    var isUsed: Bool { !(approve + retry + skip).isEmpty || junit != nil || report != nil || active != nil }
 }
 
 extension CommandFailure {

@@ -63,9 +63,9 @@ package struct StandaloneState: Sendable {
     let isMoveProposed: Bool
     /// A move that has ended before it activated its target.
     let unfinishedMove: ExecutionHeader?
-    /// The region to which a run with an earlier journal has moved the application, and the file that says so.
+    /// The region to which a run with an earlier journal has moved the application, the file that says so, and this journal's directory.
     package var forgottenMove: ForgottenMove?
-    package typealias ForgottenMove = (region: RegionID, note: String)
+    package typealias ForgottenMove = (region: RegionID, note: String, state: String)
     /// Cold regions that may still hold production data.
     let vacated: Set<RegionID>
 

@@ -443,6 +443,11 @@ struct StandaloneRun {
         guard !isInPlace || !runbook.allSatisfy(\.action.sparesProduction) else { return }
         let ownership = await Ownership(state, session.engine)
         try ownership.requireOwn(isInPlace: isInPlace, isOverridden: overrides.contains(.readiness))
+        // A move names its source, and changes the active region while it is open.
+        let needsEvidence: Bool = isInPlace && ownership.dnsTargets.isEmpty && !overrides.contains(.readiness)
+        if needsEvidence || options.active != nil && state.openExecution == nil {
+            try await session.confirmActiveRegion(of: state, as: options.active.map { RegionID($0) })
+        }
         guard runbook.contains(where: { $0.action.controllerStep == .dnsFailover }) else { return }
         if isPlanned, !ownership.dnsObstacles.isEmpty, !overrides.contains(.readiness) {
             let reasons: String = ownership.dnsObstacles.joined(separator: "; ")

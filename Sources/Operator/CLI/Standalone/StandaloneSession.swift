@@ -88,6 +88,11 @@ struct StandaloneSession: Sendable {
         (self.file, self.plan, source) = (file, plan, findings.source)
         output = command.output
         commands = PlanCommands(file: file, stateDirectory: command.standalone.stateDir)
+        if command.access == .exclusive {
+            base.host?.moveStateOutOfCheckout(
+                StandalonePaths(plan: file, application: plan.application, stateDirectory: commands.stateDirectory)
+            )
+        }
         paths = StandalonePaths(plan: file, application: plan.application, stateDirectory: commands.stateDirectory)
         reopen = { () throws(CommandFailure) in try StandaloneSession(command, file, open, base) }
         try Self.requireNotMoved(plan.application, paths)

@@ -14,6 +14,9 @@ package protocol StandaloneHost: Sendable {
     /// Validates the commands file, and writes the configuration that `holdfast agent` reads.
     func writeAgentFile(of region: RegionID, _ plan: Plan, _ paths: StandalonePaths) throws(CommandFailure)
 
+    /// Moves the state of an earlier release to ``StandalonePaths/externalState``, unless it is in use.
+    func moveStateOutOfCheckout(_ paths: StandalonePaths)
+
     /// Takes the password out of a PostgreSQL connection string, so that the rest can be an argument.
     func splitPassword(from text: String) throws(CommandFailure) -> (connection: String, password: String?)
 
@@ -31,6 +34,12 @@ package protocol StandaloneHost: Sendable {
 
     /// The standalone server or Compose application whose backups a restic repository has.
     func application(in repository: ResticDefinition) async throws(PortError) -> StoredApplication
+
+    /// Applies retention to a restic repository by what its backups record. Returns the names of those that have expired.
+    func prune(_ repository: ResticDefinition, isDryRun: Bool) async throws(PortError) -> [String]
+
+    /// Makes a location in S3 what it was at that time. Returns how many objects have changed; `nil` for other storage.
+    func rollBack(_ location: String, to time: Timestamp, variables: [String: String]) async throws(PortError) -> Int?
 
     /// Lets the next check of the backups reach that time, as far as that works within a minute.
     func archiveLogs(upTo time: Timestamp, of plan: Plan, _ paths: StandalonePaths, in region: RegionID) async

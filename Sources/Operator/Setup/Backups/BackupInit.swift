@@ -5,6 +5,7 @@ import Domain
 import FoundationEssentials
 import PlanFile
 import Ports
+import Reports
 
 /// `holdfast init --repository`: writes a standalone plan for this server, and takes, tests and schedules its backups.
 struct BackupInit {
@@ -26,12 +27,17 @@ struct BackupInit {
         var downtime: String?
         /// The command that recovers on a blank server; `nil` for a hosted database.
         var recover: String?
+        /// The file that replaces all of ``keep`` for that command.
+        var sheet: String?
+        /// For each repository, whether this host could destroy it.
+        var protection: [String] = []
     }
 
     /// What has been set up, for the report.
     private struct Progress {
         var kept: [String] = []
         var downtime: String?
+        var protection: [String] = []
         var archive: PgBackRestSetUp?
         /// Why there is no ``archive``.
         var obstacle: ArchivingObstacle?
@@ -113,7 +119,13 @@ struct BackupInit {
                 // Its WAL continues earlier backups, and a new server needs it to take them over.
                 if archive?.isEstablished == true { archive = nil }
                 progress("taking the backup \(set)")
-                done.downtime = try await backups.take(set, in: BackupOutline.region, option: "--init", remedy: remedy)
+                let taken: (downtime: String?, protection: [String]) = try await backups.take(
+                    set,
+                    in: BackupOutline.region,
+                    option: "--init",
+                    remedy: remedy
+                )
+                (done.downtime, done.protection) = (taken.downtime, (done.protection + taken.protection).unique)
             } catch {
                 if let (isUndone, notice) = await archive?.undo() {
                     if !isUndone { provisional = [] }
@@ -124,6 +136,16 @@ struct BackupInit {
             provisional = []
         }
         if let downtime = done.downtime { progress("downtime: \(downtime)") }
+        if found.engine != .hosted {
+            let secret: String = try TextFile.read(password).trimming(while: \.isWhitespace)
+            try RecoverySheet(
+                repository: repository,
+                password: secret,
+                variables: environment.variables,
+                savedKey: outline.path("s3")
+            )
+            .write(for: outline.application, outline.paths)
+        }
         if !command.backups.backupOnly {
             // That of a Compose application starts all its services, and is left to the timer.
             if project == nil {
@@ -251,12 +273,9 @@ struct BackupInit {
             warnings.append("no one is paged if a backup fails: fill in communications at the end of \(plan)")
         }
         let location: String = repository.replacing(#/://.*@/#, with: "://")
-        var lines: [StyledText] = [
-            StyledText("The first backup is in \(location).", .good),
-            StyledText("Keep copies of these files off this server. \(BackupSettings.keepNotice)"),
-        ]
-        lines += kept.map { StyledText("  \($0)") }
-        if hasPassed == true { lines.insert(StyledText("Its restore has passed a drill.", .good), at: 1) }
+        var lines: [StyledText] = [StyledText("The first backup is in \(location).", .good)]
+        if hasPassed == true { lines.append(StyledText("Its restore has passed a drill.", .good)) }
+        lines += done.protection.map { StyledText("\($0.asSentence).") }
         var schedule: String = outline.settings.schedule
         let archiving: String? =
             done.archive.map { "PostgreSQL archives its WAL at least every \($0.archivingInterval.text)" }
@@ -283,15 +302,19 @@ struct BackupInit {
             scheduled: isScheduled
         )
         if let project = outline.project { (view.contents, view.downtime) = (project.survey.items, done.downtime) }
-        if found.engine != .hosted {
+        view.protection = done.protection
+        if found.engine == .hosted {
+            lines.append(StyledText("Keep copies of these files off this server. \(BackupSettings.keepNotice)"))
+            lines += kept.map { StyledText("  \($0)") }
+        } else {
             let masked: String = repository.replacing(#/://[^:@]*:.*@/#, with: "://USER:PASSWORD@")
             let recover: String =
                 "holdfast recover \(ShellText.word(masked)) --password-file \(outline.application).password"
-            view.recover = recover
-            let access: String =
-                repository.hasPrefix("s3:") ? "AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY" : "access to the repository"
-            lines.append(StyledText("Keep this command too. It recovers on a blank server that has \(access):"))
-            lines.append(StyledText("  \(recover)", .strong))
+            (view.recover, view.sheet) = (recover, outline.paths.sheet)
+            lines.append(StyledText("Keep a copy of this recovery sheet off this server. \(BackupSettings.keepNotice)"))
+            lines.append(StyledText("  \(outline.paths.sheet)", .strong))
+            lines.append(StyledText("It recovers on a blank server:"))
+            lines.append(StyledText("  holdfast recover \(StandalonePaths.sheetName)", .strong))
         }
         let failure: String? = done.drill.flatMap {
             $0.hasSucceeded ? nil : $0.lines.suffix(12).joined(separator: "\n")

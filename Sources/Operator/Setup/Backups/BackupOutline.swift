@@ -13,9 +13,11 @@ struct BackupOutline {
             TextFile.exists(path) && (try? TextFile.read(path)).map(Self.settings) != Self.settings(in: text)
         }
 
-        /// Without the hook `verify`, which differs between releases.
+        /// Without the hook `verify` and the retention, which differ between releases.
         private static func settings(in text: String) -> [Substring] {
-            text.split(whereSeparator: \.isNewline).filter { !$0.hasPrefix("  verify: {command: ") }
+            text.replacing(#/retention: \{[^}]*\}/#, with: "").split(whereSeparator: \.isNewline).filter {
+                !$0.hasPrefix("  verify: {command: ")
+            }
         }
     }
 

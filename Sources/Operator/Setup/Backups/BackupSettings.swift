@@ -34,7 +34,9 @@ struct BackupSettings: Hashable, Sendable {
         let nightly: [String] = [
             "every: 1d", #"window: "03:00-04:00""#, "retention: {within: 7d, weekly: 4, monthly: 6}",
         ]
-        return (isNightly ? nightly : ["every: \(every.text)", "retention: {within: 7d}"]) + locality
+        let recent: String = every < .seconds(3600) ? "within: 1d, hourly: 168" : "within: 7d"
+        let frequent: [String] = ["every: \(every.text)", "retention: {\(recent), weekly: 4, monthly: 6}"]
+        return (isNightly ? nightly : frequent) + locality
     }
 
     /// The same where an archived log meets the RPO, so that backups only shorten a restore.

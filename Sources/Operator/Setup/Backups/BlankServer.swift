@@ -97,6 +97,37 @@ package struct BlankServer: Sendable {
         return found
     }
 
+    /// Gives an empty database server the configuration of the old one. It can be repeated.
+    ///
+    /// - Returns: a sentence for each change.
+    package func restoreConfiguration() async throws(CommandFailure) -> [String] {
+        let configuration = RecoveredConfiguration(files.configuration, hasArchive: needsArchive, on: host)
+        for subject in subjects {
+            switch subject {
+            case .postgres(let server, _, let only):
+                guard let data = server["data"]?.text, try Self.hasContent(data) else { continue }
+                // With the dump of one database, the server may already serve others.
+                guard try await databases(in: server).allSatisfy({ $0 == only }) else { continue }
+                let running: FoundDatabase = try await FoundDatabase.call(["postgres", data], on: host)
+                return try await configuration.apply(
+                    by: .init(data: data, stop: running["stop"], start: running["start"]) {
+                        (try? await FoundDatabase.call(["postgres", data], on: host)) != nil
+                    }
+                )
+            case .engine(let engine, let settings, _):
+                let server: FoundServer = try await find(engine, settings)
+                guard let data = server.settings["data"], let stop = server.commands["stop"],
+                    let start = server.commands["start"]
+                else { continue }
+                return try await configuration.apply(
+                    by: .init(data: data, stop: stop, start: start) { (try? await find(engine, settings)) != nil }
+                )
+            case .directory, .elsewhere: break
+            }
+        }
+        return []
+    }
+
     /// Does to an empty database server what `holdfast init` has done to the old one. It can be repeated.
     ///
     /// - Returns: a sentence for each change that the operator should know of.

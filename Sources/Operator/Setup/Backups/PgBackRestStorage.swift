@@ -168,7 +168,7 @@ struct PgBackRestStorage: Hashable {
             "s3-uri-style": isAWS && !bucket.contains(".") ? "host" : "path",
         ]
         if !isPlain { options["storage-port"] = address.dropFirst().first }
-        if let (id, secret) = Self.key(context) {
+        if let (id, secret) = Self.key(in: context.variables, savedIn: context.savedKey) {
             (options["s3-key"], options["s3-key-secret"]) = (id, secret)
         } else if isAWS {
             options["s3-key-type"] = "auto"
@@ -178,9 +178,8 @@ struct PgBackRestStorage: Hashable {
     }
 
     /// The key that restic would use; `nil` for an instance role.
-    private static func key(_ context: Context) -> (id: String, secret: String)? {
-        let variables: [String: String] = context.variables
-        let own: String? = (try? BackupSettings.credentials(in: variables)) ?? (try? TextFile.read(context.savedKey))
+    static func key(in variables: [String: String], savedIn file: String) -> (id: String, secret: String)? {
+        let own: String? = (try? BackupSettings.credentials(in: variables)) ?? (try? TextFile.read(file))
         let shared: String =
             variables[BackupSettings.credentialsVariable] ?? "\(variables["HOME"] ?? "/root")/.aws/credentials"
         let profile: String = own == nil ? variables["AWS_PROFILE"] ?? "default" : "default"

@@ -12,15 +12,23 @@ package struct RecoveredFiles: Sendable {
     package let paths: StandalonePaths
     /// The commands file, for this repository.
     let commands: Tree
+    /// The text of the database server's files, by path.
+    let configuration: [String: String]
     private let files: [BackupOutline.File]
 
     /// `variables` are those of the operator's shell.
     package init(_ stored: StoredApplication, repository: String, password: String, variables: [String: String])
         throws(CommandFailure)
     {
-        let others: [String: String] = stored.planFiles.filter { $0.key.hasSuffix(".url") || $0.key.hasSuffix(".dsn") }
-        guard let commands = stored.planFiles.first(where: { $0.key.contains(#/\.commands\.ya?ml$/#) }),
-            let source = stored.planFiles.first(where: { $0.key != commands.key && others[$0.key] == nil }),
+        var (planFiles, configuration): ([String: String], [String: String]) = ([:], [:])
+        for (key, text) in stored.planFiles {
+            let path = String(key.trimmingPrefix(StoredConfiguration.keyPrefix))
+            if path == key { planFiles[path] = text } else { configuration[path] = text }
+        }
+        self.configuration = configuration
+        let others: [String: String] = planFiles.filter { $0.key.hasSuffix(".url") || $0.key.hasSuffix(".dsn") }
+        guard let commands = planFiles.first(where: { $0.key.contains(#/\.commands\.ya?ml$/#) }),
+            let source = planFiles.first(where: { $0.key != commands.key && others[$0.key] == nil }),
             let plan = PlanFile().parse(text: source.value, fileName: source.key).plan, plan.application.isWellFormed,
             plan.scenario("restore") != nil, let original = try? Tree(yaml: commands.value, rules: .configuration),
             original["backups"]?.entries?.isEmpty == false

@@ -13,9 +13,9 @@ package struct ServerBackups {
         (self.paths, self.environment) = (paths, environment)
     }
 
-    /// Returns how long services were stopped, if any were.
+    /// Returns how long services were stopped, if any were, and with `--init` whether this host could destroy the backups.
     package func take(_ set: String, in region: RegionID, option: String, remedy: String) async throws(CommandFailure)
-        -> String?
+        -> (downtime: String?, protection: [String])
     {
         let answer: HostAnswer = await run(
             "agent",
@@ -30,8 +30,11 @@ package struct ServerBackups {
             let reason: String = answer.lines.suffix(5).joined(separator: "\n")
             throw CommandFailure(.failed, "the backup \(set) failed:\n\(reason)\n\(remedy)")
         }
-        let mark: String = "::output downtime="
-        return answer.lines.last { $0.hasPrefix(mark) }.map { String($0.dropFirst(mark.count)) }
+        func outputs(_ name: String) -> [String] {
+            let mark: String = "::output \(name)="
+            return answer.lines.filter { $0.hasPrefix(mark) }.map { String($0.dropFirst(mark.count)) }
+        }
+        return (outputs("downtime").last, outputs("protection"))
     }
 
     /// Runs the plan's drill.

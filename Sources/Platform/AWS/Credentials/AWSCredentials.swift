@@ -29,6 +29,8 @@ package enum AWSCredentialSource: Hashable, Sendable {
     case file(String, profile: String)
     /// Only in that profile of the AWS command line's own files.
     case profile(String)
+    /// From the settings of a backup program.
+    case keys(id: String, secret: String, token: String?)
 }
 
 /// Credentials that expire.

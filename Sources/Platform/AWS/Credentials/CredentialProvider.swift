@@ -169,6 +169,10 @@ final class CredentialProvider: Sendable {
         switch source {
         case .file(let path, let profile): return try search(in: [path]).origin(onlyIn: profile)
         case .profile(let name): return try searchUsualFiles().origin(onlyIn: name)
+        case .keys(let id, let secret, let token):
+            return .keys(
+                AWSCredentials(accessKey: id, secretKey: Secret(secret), sessionToken: token.map { Secret($0) })
+            )
         case .environment:
             if let keys = try CredentialSearch(environment: environment, region: region).environmentKeys() {
                 return keys

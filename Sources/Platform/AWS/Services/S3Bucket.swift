@@ -38,7 +38,7 @@ package struct S3Bucket: Hashable, Sendable {
         case .after(let key): query.append(("start-after", key))
         case .page(let token): query.append(("continuation-token", token))
         }
-        return request(isInPath ? "/\(name)" : "/", query)
+        return request(bucketPath, query)
     }
 
     /// Where a list begins.
@@ -66,10 +66,10 @@ package struct S3Bucket: Hashable, Sendable {
     // MARK: Versions
 
     /// Queries whether the bucket keeps earlier versions of its objects.
-    package var readingVersioning: AWSRequest { request(isInPath ? "/\(name)" : "/", [("versioning", "")]) }
+    package var readingVersioning: AWSRequest { request(bucketPath, [("versioning", "")]) }
 
     /// Requests the rules by which objects are copied to another bucket.
-    package var readingReplication: AWSRequest { request(isInPath ? "/\(name)" : "/", [("replication", "")]) }
+    package var readingReplication: AWSRequest { request(bucketPath, [("replication", "")]) }
 
     /// Whether a rule is in force, from the response to ``readingReplication``.
     package static func isReplicated(_ response: [UInt8]) -> Bool {
@@ -80,7 +80,7 @@ package struct S3Bucket: Hashable, Sendable {
     package func versions(of prefix: String, from position: S3VersionPage.Position?) -> AWSRequest {
         var query = [("versions", ""), ("encoding-type", "url"), ("prefix", prefix)]
         if let position { query += [("key-marker", position.key), ("version-id-marker", position.version)] }
-        return request(isInPath ? "/\(name)" : "/", query)
+        return request(bucketPath, query)
     }
 
     /// Makes an earlier version the newest one, with its headers and tags. S3 allows this up to 5 GB.
@@ -138,8 +138,10 @@ package struct S3Bucket: Hashable, Sendable {
 
     /// Permanently deletes one version; deleting a delete marker restores the object.
     package func deleting(_ version: S3VersionPage.Version) -> AWSRequest {
-        request(objectPath(version.key), [("versionId", version.id)], method: .delete)
+        deleting(version.key, version: version.id)
     }
+
+    var bucketPath: String { isInPath ? "/\(name)" : "/" }
 
     func objectPath(_ key: String) -> String { isInPath ? "/\(name)/\(key)" : "/\(key)" }
 
@@ -181,6 +183,7 @@ extension AWSFailure {
         let code = error?["Code"] ?? (status == 403 && response.isEmpty ? "AccessDenied" : "status \(status)")
         if let region = region ?? error?["Region"], region != bucket.region, status != 404 {
             self.init("the bucket is in another region: write region: \(region.prefix(40))", isOurs: true)
+            self.region = region.wholeMatch(of: #/[A-Za-z0-9-]{1,40}/#) == nil ? nil : region
             return
         }
         switch code {

@@ -37,12 +37,7 @@ package struct S3Upload: Hashable, Sendable {
     ///   - part: its number, from 1 to 10,000.
     /// - Returns: the request, whose answer has the part's tag in the header `ETag`.
     package func sending(_ bytes: [UInt8], as part: Int) -> AWSRequest {
-        var request = bucket.request(bucket.objectPath(key), place(of: part), method: .put, body: bytes)
-        // A bucket with Object Lock requires this checksum.
-        if let sum = MD5.digest(of: bytes) {
-            request.headers.append(AWSRequest.Pair("content-md5", Base64.encode(sum)))
-        }
-        return request
+        bucket.putting(bytes, at: key, place(of: part))
     }
 
     /// Takes a part from a version of an object.

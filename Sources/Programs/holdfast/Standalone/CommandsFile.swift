@@ -48,7 +48,8 @@ struct CommandsFile {
             plan: paths.plan,
             commands: paths.commands,
             state: paths.state,
-            urls: urls.filter(Client.TextFile.exists)
+            urls: urls.filter(Client.TextFile.exists),
+            sheet: plan.isSingleSite && plan.scenario("restore") != nil ? paths.sheet : nil
         )
         let empty = SideBySide(Sections(HookSection(), ConfiguredResources()), PlanSection())
         contents =
@@ -96,21 +97,23 @@ struct CommandsFile {
             StandaloneFiles.fingerprintPath(beside: paths.agentFile(of: region)),
             to: fingerprint ?? ""
         )
-        try? storePlan(
-            in: region,
-            hasCompose: resources.backups?.values.contains { $0.definition.compose != nil } == true
-        )
+        try? storePlan(in: region, with: resources)
         return capabilities
     }
 
     /// Leaves the plan where its backups find it. Those of a Compose application read the files themselves.
-    private func storePlan(in region: RegionID, hasCompose: Bool) throws(PortError) {
+    private func storePlan(in region: RegionID, with resources: ConfiguredResources) throws(PortError) {
+        let backups: [BackupDefinition] = (resources.backups ?? [:]).values.map(\.definition)
+        let hasCompose: Bool = backups.contains { $0.compose != nil }
         let file: String = "\(paths.agent(of: region))/\(StoredPlan.file)"
         guard plan.isSingleSite, !hasCompose else { return _ = try? FileManager.default.removeItem(atPath: file) }
         let named: [String] = [paths.directory, paths.permanent].flatMap { directory in
             ["dsn", "alerts.url", "heartbeat.url"].map { "\(directory)/\(plan.application).\($0)" }
         }
-        var texts: [String: String] = [:]
+        var texts: [String: String] = StoredConfiguration.files(
+            ofPostgresIn: (resources.databases ?? [:]).values.compactMap(\.server?.data.path),
+            hasMySQL: backups.contains { $0.engine.map { type(of: $0).key } == "mysql" }
+        )
         for path in [paths.plan, paths.commands] + named where Client.TextFile.exists(path) {
             guard let text = try? Client.TextFile.read(path) else { return }
             texts[path] = text

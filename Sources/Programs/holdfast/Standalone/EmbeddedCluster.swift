@@ -83,7 +83,7 @@ actor EmbeddedCluster: StandaloneEngine {
         }
         try requireOwnState(paths)
         try DurableFile.update("\(paths.state)/\(StandalonePaths.planPointer)", to: paths.planName)
-        try paths.hideStateFromGit()
+        try paths.prepareState()
         return store
     }
 
@@ -204,7 +204,7 @@ actor EmbeddedCluster: StandaloneEngine {
         guard let noted = try? RegionID(Client.TextFile.read(paths.lastMove)), noted != active,
             state.plan.region(noted) != nil
         else { return nil }
-        return (noted, paths.lastMove)
+        return (noted, paths.lastMove, paths.state)
     }
 
     func ownership(of group: DNSGroup) async -> DNSOwnership {
@@ -252,8 +252,4 @@ private struct StandalonePlans: PlanParser {
         reading.plan = reading.plan?.forStandalone
         return reading
     }
-}
-
-extension StandalonePaths {
-    func hideStateFromGit() throws(PortError) { try DurableFile.update("\(state)/.gitignore", to: "*\n") }
 }

@@ -25,11 +25,13 @@ struct LocalMachine: StandaloneHost {
     func writeAgentFile(of region: RegionID, _ plan: Plan, _ paths: StandalonePaths) throws(CommandFailure) {
         do throws(PortError) {
             _ = try CommandsFile(paths, of: plan).capabilities(in: region)
-            try paths.hideStateFromGit()
+            try paths.prepareState()
         } catch {
             throw CommandFailure(.failed, error.message)
         }
     }
+
+    func moveStateOutOfCheckout(_ paths: StandalonePaths) { paths.moveStateOutOfCheckout() }
 
     func splitPassword(from text: String) throws(CommandFailure) -> (connection: String, password: String?) {
         do throws(PostgresFailure) {
@@ -55,6 +57,14 @@ struct LocalMachine: StandaloneHost {
     func application(in repository: ResticDefinition) async throws(PortError) -> StoredApplication {
         if let server = try await Restic(repository).storedServer() { return server }
         return try await ComposeBackups.application(in: repository, environment: ProcessInfo.processInfo.environment)
+    }
+
+    func prune(_ repository: ResticDefinition, isDryRun: Bool) async throws(PortError) -> [String] {
+        try await Restic(repository).prune(isDryRun: isDryRun)
+    }
+
+    func rollBack(_ location: String, to time: Timestamp, variables: [String: String]) async throws(PortError) -> Int? {
+        try await RepositoryBucket(location, variables: variables)?.rollBack(to: time)
     }
 
     func archiveLogs(upTo time: Timestamp, of plan: Plan, _ paths: StandalonePaths, in region: RegionID) async {

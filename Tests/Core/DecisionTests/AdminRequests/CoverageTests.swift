@@ -48,6 +48,14 @@ import Testing
         #expect(cluster.briefing?.unchecked?.contains { $0.contains("database") } == false)
     }
 
+    @Test(arguments: [nil, 0.0, 1]) func onlyARefusedDeletionCoversACompromisedHost(immutable: Double?) throws {
+        let restore = "load: {restores: [main], runbook: [{id: l, uses: hook, with: {hook: load}}]}"
+        let cluster = try PlanSections(checks: [PlanSections.backups], scenarios: [restore]).running(hooks: ["load"])
+        cluster.backups.figures[.immutable] = immutable
+        cluster.run(for: .seconds(32))
+        #expect(covered(try cluster.readiness()).contains(.compromisedHost) == (immutable == 1))
+    }
+
     @Test(arguments: [false, true]) func coldStandbyNeedsABackup(hasBackup: Bool) throws {
         let web = "web: {uses: http, with: {url: 'http://a/'}, critical: true, from: [local, vantage]}"
         let move =

@@ -7,7 +7,7 @@ extension Coverage {
     /// Data comes first, and lines to paste before advice.
     func nextEdit(after rows: [CoverageView]) -> SuggestedEdit? {
         guard !plan.isWatchOnly else { return nil }
-        let order: [Failure] = [.damagedData, .database, .host, .badRelease, .region]
+        let order: [Failure] = [.damagedData, .database, .host, .compromisedHost, .badRelease, .region]
         let edits: [SuggestedEdit] = order.filter { failure in rows.contains { $0.failure == failure && !$0.isCovered }
         }
         .compactMap(edit)
@@ -30,6 +30,11 @@ extension Coverage {
                 let backup = plan.usedBackups.first(where: { monitoring.figure(.offHost, of: $0, state) != 1 })
             else { return nil }
             return SuggestedEdit("to cover a lost host, keep the backups \(backup) in a bucket or on a network mount")
+        case .compromisedHost:
+            guard isWritten else { return nil }
+            return SuggestedEdit(
+                "to cover a compromised host, keep the backups in a bucket with Object Lock, or on an append-only server"
+            )
         case .badRelease: return isWritten ? nil : rollback
         case .region:
             let standby: String = plan.isSingleSite ? "a standby region and " : ""

@@ -65,6 +65,7 @@ struct Coverage {
         case .damagedData:
             return replaces
                 || !scenario.movesRegion && steps.contains { [.backup(.restore), .service(.restore)].contains($0) }
+        case .compromisedHost: return hasSteps(scenario, for: .damagedData) && !scenario.usedBackups.isEmpty
         case .badRelease: return !scenario.movesRegion && steps.contains(.service(.rollback))
         }
     }
@@ -86,7 +87,8 @@ struct Coverage {
         case .region: plan.isSingleSite ? "there is no standby region" : "no scenario fails over"
         case .host: "no scenario fails over or rebuilds it"
         case .database: "no scenario promotes or replaces one"
-        case .damagedData: plan.usedBackups.isEmpty ? "the plan has no backups" : "no scenario restores the backups"
+        case .damagedData, .compromisedHost:
+            plan.usedBackups.isEmpty ? "the plan has no backups" : "no scenario restores the backups"
         case .badRelease: "no scenario rolls back"
         }
     }
@@ -104,6 +106,7 @@ struct Coverage {
         if let missing { return "no agent can run the step \(missing.id) of \(scenario.id)" }
         let restores: Bool = !scenario.movesRegion || scenario.work.contains { $0.action.backupAction == .restore }
         if restores, let empty = scenario.usedBackups.first(where: isEmpty) { return "\(empty) has no usable backup" }
+        if failure == .compromisedHost { return scenario.usedBackups.firstNonNil(exposure) }
         if scenario.movesRegion {
             return failure == .database ? unsupervisedDatabase.map { "database \($0) is not supervised" } : nil
         }
@@ -115,6 +118,13 @@ struct Coverage {
             }
             return isOffHost == 1 ? nil : "the backups \(name) would be lost with it"
         }
+    }
+
+    private func exposure(of backup: BackupName) -> String? {
+        guard let isImmutable = monitoring.figure(.immutable, of: backup, state) else {
+            return "no test shows that its host cannot delete the backups \(backup)"
+        }
+        return isImmutable == 1 ? nil : "its host can delete the backups \(backup)"
     }
 
     func isAutomated(_ scenario: Scenario) -> Bool {

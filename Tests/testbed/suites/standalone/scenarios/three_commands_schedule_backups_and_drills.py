@@ -69,7 +69,7 @@ def set_up(laptop):
 
 
 def outdated_retention_deletes_nothing(laptop):
-    edit(laptop, "shop.commands.yaml", "within: 7d", "within: 90d")
+    edit(laptop, "shop.commands.yaml", "within: 1d", "within: 90d")
     command = "holdfast agent backup {} main --config .holdfast/shop/agents/home/agent.json"
     for action in "take", "expire":
         refusal = laptop.type(command.format(action)).must_be(FAILED, "has changed since")

@@ -1,0 +1,88 @@
+import Domain
+import Host
+import Ports
+
+/// Retention for a repository whose own host may not delete, run where there is a credential that may.
+///
+/// That host may be compromised, and can add snapshots with any tags, but change none. So each backup records the
+/// retention that it was taken under, and is kept by that, and no recent one is deleted whatever others claim.
+extension Restic {
+    /// Deletes what has expired, and frees its space.
+    ///
+    /// - Returns: the names of those backups.
+    package func prune(isDryRun: Bool) async throws(PortError) -> [String] {
+        let (all, isWhole): ([ResticBackup.Snapshot], Bool) = try await snapshots([], within: ResticTaker.listingLimit)
+        guard isWhole else { throw PortError(.damaged, "some snapshots in \(self) cannot be read; run restic check") }
+        let sets: [String?: [ResticBackup]] = Dictionary(grouping: all) { $0.value(of: "holdfast-set") }
+            .mapValues(Self.backups)
+        let now: Timestamp = SystemTime().wall
+        var expired: [ResticBackup] = []
+        let logs: Set<String> = Set(sets.keys.compactMap { $0.map { BackupName($0).log.rawValue } })
+        for case (let name?, let backups) in sets where !logs.contains(name) {
+            let names: Set<String> = ResticBackup.expired(among: backups, at: now)
+            let log: [ResticBackup] = sets[BackupName(name).log.rawValue] ?? []
+            expired += backups.filter { names.contains($0.name) }
+            expired += ArchivedLog.unneeded(log, of: backups, without: names).filter { $0.isBeyondWindow(at: now) }
+        }
+        if !isDryRun {
+            // If the newer backups are damaged, the older ones are needed.
+            try await run(["check", "--quiet"], patience: Self.lockPatience)
+            try await forget(expired, patience: Self.lockPatience)
+            let ids: Set<String> = Set(expired.flatMap(\.snapshots).map(\.id))
+            let left: [ResticBackup.Snapshot] = try await snapshots([], within: ResticTaker.listingLimit).found
+            guard !left.contains(where: { ids.contains($0.id) }) else {
+                throw PortError(.rejected, "this login may not delete from \(self); name it by a location that may")
+            }
+            try await run(["prune", "--quiet"], patience: Self.lockPatience)
+        }
+        return expired.map(\.name).sorted()
+    }
+
+    func forget(_ backups: [ResticBackup], patience: Duration) async throws(PortError) {
+        for batch in Self.batches(of: backups.flatMap(\.snapshots).map(\.id)) {
+            try await run(["forget", "--quiet"] + batch, patience: patience)
+        }
+    }
+
+    /// So many IDs fit on a command line.
+    static func batches(of ids: [String]) -> [[String]] {
+        stride(from: 0, to: ids.count, by: 500).map { Array(ids[$0...].prefix(500)) }
+    }
+}
+
+extension ResticBackup {
+    /// The fact that has the ``RetentionPolicy/fact`` of its set.
+    static let retentionKey: String = "retention"
+
+    /// Those of one set that neither their own retention keeps, nor that of the newest.
+    static func expired(among all: [ResticBackup], at now: Timestamp) -> Set<String> {
+        let backups: [ResticBackup] = all.filter { $0.start <= now }
+        let points: [RecoveryPoint] = backups.filter { $0.doubt == nil }.compactMap(\.point)
+        let taken: [TakenBackup] = backups.map { backup in
+            var entry = TakenBackup(name: backup.name, start: backup.start, author: backup.author)
+            (entry.isMisdated, entry.isVerified) = (backup.isMisdated, backup.isVerified)
+            return entry
+        }
+        guard let newest = backups.reversed().firstNonNil({ $0[retentionKey] }) else { return [] }
+        func unkept(by fact: String) -> Set<String> {
+            guard let policy = RetentionPolicy(fact: fact) else { return [] }
+            return Set(taken.map(\.name)).subtracting(policy.reasonsToKeep(taken, usable: points, restoring: []).keys)
+        }
+        let byPolicy: [String: [ResticBackup]] = Dictionary(
+            grouping: backups.filter { $0.isBeyondWindow(at: now) && $0.hasOneRetention }
+        ) {
+            $0[retentionKey] ?? newest
+        }
+        let expired: [String] = byPolicy.flatMap { fact, members in unkept(by: fact).intersection(members.map(\.name)) }
+        return unkept(by: newest).intersection(expired)
+    }
+
+    /// A forged manifest may have joined it.
+    private var hasOneRetention: Bool { Set(snapshots.compactMap { $0.value(of: Self.retentionKey) }).count <= 1 }
+
+    /// Each snapshot counts, because a forged one may have taken the name of a recent backup.
+    fileprivate func isBeyondWindow(at now: Timestamp) -> Bool {
+        snapshots.allSatisfy { $0.value(of: "start").flatMap { Timestamp($0) } == start }
+            && now - start > Protection.window
+    }
+}
