@@ -64,18 +64,9 @@ struct RecoverCommand: RunnableCommand, Sendable {
         let sheet: RecoverySheet = try await readSheet(in: shell)
         let environment: CommandEnvironment = sheet.environment(from: shell)
         if !dryRun { try await confirmStopped(in: environment) }
-        if let asOf {
-            try await RepositoryRollback(sheet: sheet, environment: environment).run(to: asOf) {
-                await stateOnThisHost(by: sheet, in: environment)
-            }
-        }
-        let stored: StoredApplication = try await find(by: sheet, in: environment)
-        let files = try RecoveredFiles(
-            stored,
-            repository: sheet.repository,
-            password: sheet.password,
-            variables: environment.variables
-        )
+        let search = RepositorySearch(sheet: sheet, environment: environment)
+        if let asOf { try await RepositoryRollback(search: search).run(to: asOf) }
+        let (stored, files): (StoredApplication, RecoveredFiles) = try await search.run()
         let server = BlankServer(for: files, on: try environment.requireHost())
         try await server.requirePackages()
         guard !dryRun else {
@@ -104,6 +95,12 @@ struct RecoverCommand: RunnableCommand, Sendable {
                 for change in try await server.restoreConfiguration() { environment.print(StyledText(change)) }
             }
             for change in try await server.prepare(with: archive) { environment.print(StyledText(change)) }
+            let host: any StandaloneHost = try environment.requireHost()
+            var journal: Data? = stored.journal
+            if journal == nil { journal = await archive?.journal(of: files.plan.application, on: host) }
+            if let journal, await host.adoptJournal(journal, files.paths) {
+                environment.print(StyledText("restored the journal"))
+            }
         }
         guard let command = try? RunCommand.parse([files.paths.plan, "restore"]) else { throw .standaloneOnly }
         let session = try StandaloneSession(command, files.paths.plan, open, environment)
@@ -149,52 +146,6 @@ struct RecoverCommand: RunnableCommand, Sendable {
             if try await prompts.confirms("Is it stopped there, and will it stay stopped?") { return }
         }
         throw CommandFailure(.refused, "\(risk); stop it there, then add --source-stopped")
-    }
-
-    /// The location has restic's backups, pgBackRest's, or both.
-    private func find(by sheet: RecoverySheet, in environment: CommandEnvironment) async throws(CommandFailure)
-        -> StoredApplication
-    {
-        let host: any StandaloneHost = try environment.requireHost()
-        var (found, problems): ([StoredApplication], [String]) = ([], [])
-        do throws(PortError) {
-            found.append(
-                try await host.application(
-                    in: ResticDefinition(
-                        sheet.repository,
-                        password: sheet.password,
-                        variables: sheet.variables
-                    )
-                )
-            )
-        } catch {
-            problems.append(error.message)
-        }
-        do throws(CommandFailure) {
-            found.append(
-                try await RecoveredArchive(at: sheet.repository, password: sheet.password, in: environment).application
-            )
-        } catch {
-            problems.append("if the backups are pgBackRest's: \(error.message)")
-        }
-        // Dumps from before a change to pgBackRest never expire.
-        guard let newest = found.max(by: { $0.period.upperBound < $1.period.upperBound }) else {
-            throw CommandFailure(.failed, problems.joined(separator: "\n"))
-        }
-        return newest
-    }
-
-    /// The directory in which this host runs the repository's plan, or has begun to recover it.
-    private func stateOnThisHost(by sheet: RecoverySheet, in environment: CommandEnvironment) async -> String? {
-        guard let stored = try? await find(by: sheet, in: environment),
-            let files = try? RecoveredFiles(
-                stored,
-                repository: sheet.repository,
-                password: sheet.password,
-                variables: [:]
-            )
-        else { return nil }
-        return TextFile.exists(files.paths.agents) ? files.paths.state : nil
     }
 
     private func requireBlank(_ stored: StoredApplication, _ server: BlankServer) async throws(CommandFailure) {

@@ -7,21 +7,22 @@ import TimeZones
 
 /// `holdfast recover --as-of`: undoes what has happened to a repository since a time.
 struct RepositoryRollback {
-    let sheet: RecoverySheet
-    let environment: CommandEnvironment
+    let search: RepositorySearch
+    private var sheet: RecoverySheet { search.sheet }
+    private var environment: CommandEnvironment { search.environment }
 
     /// It happens once: a repeated command would hide the backups that this server has taken meanwhile.
-    func run(to text: String, unlessUsedIn state: () async -> String?) async throws(CommandFailure) {
+    func run(to text: String) async throws(CommandFailure) {
         guard case .success(let time)? = TypedTime.read(text, now: nil), time <= environment.now else {
             throw CommandFailure(.usage, "--as-of: write a past time with its zone, such as 2026-11-23T08:15:00Z")
         }
         let root: String = StandalonePaths.permanentRoot
         let note: String = "\(root)/rollback-\(String(sheet.location.fingerprint, radix: 36))"
         if (try? TextFile.read(note)) == "\(time)" { return }
-        if let state = await state() {
+        if let paths = try? await search.run().files.paths, TextFile.exists(paths.agents) {
             throw CommandFailure(
                 .refused,
-                "--as-of: this server already uses the repository, in \(state); use a blank server"
+                "--as-of: this server already uses the repository, in \(paths.state); use a blank server"
             )
         }
         let host: any StandaloneHost = try environment.requireHost()

@@ -11,6 +11,7 @@ from testbed.bench import beside
 from testbed.bench import compose
 from testbed.bench import footprint
 from testbed.bench import limits
+from testbed.bench import history
 from testbed.bench import listing
 from testbed.bench import many
 from testbed.bench import monitoring
@@ -88,6 +89,7 @@ def main():
     recovery.add_command(commands)
     compose.add_command(commands)
     listing.add_command(commands)
+    history.add_command(commands)
     limits.add_command(commands)
     chosen = options.parse_args()
     if "validate" in chosen:

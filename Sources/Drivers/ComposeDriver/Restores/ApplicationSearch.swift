@@ -26,6 +26,7 @@ extension ComposeBackups {
             period: oldest.time...newest.start,
             planFiles: manifest.planFiles
         )
+        application.journal = await restic.storedJournal(in: newest)
         let directory = Directory(resolving: manifest.deployment.directory.path)
         for container in try await docker.containers(labelled: Container.directoryLabel)
         where container.project == manifest.deployment.name || container.directory == directory {

@@ -151,9 +151,10 @@ package struct ResticTaker: BackupTaker {
         facts["trees"] = saved.trees
         facts[ResticBackup.retentionKey] = isLog ? nil : RetentionPolicy(definition)?.fact ?? "all"
         try confirm()
-        let plan: String? = context.storedPlan
+        let (plan, journal): (String?, String?) = (context.storedPlan, context.storedJournal)
+        facts[ResticBackup.journalKey] = journal.map { _ in "yes" }
         facts[ResticBackup.planKey] = plan.map { _ in "yes" }
-        try await mark(backup, as: .manifest, facts: facts, content: plan)
+        try await mark(backup, as: .manifest, facts: facts, content: [plan, journal].compactMap(\.self))
         // On a full disk, the next backup tries again.
         if !isLog { try? records.update { $0.identity = identity } }
         return label
@@ -259,11 +260,11 @@ package struct ResticTaker: BackupTaker {
         _ backup: ResticBackup,
         as role: ResticBackup.Role,
         facts: [String: String] = [:],
-        content file: String? = nil
+        content files: [String] = []
     )
         async throws(PortError)
     {
-        let program = Command(file.map { ["cat", $0] } ?? ["echo", backup.name])
+        let program = Command(files.isEmpty ? ["echo", backup.name] : ["cat"] + files)
         let part: ResticContent.Part = .output(of: program, named: role.rawValue)
         _ = try await own.save(part, tags: backup.tags(for: role, of: name, facts: facts))
     }

@@ -108,6 +108,17 @@ struct PgBackRestRepository: BackupSource {
         _ = try await BackupTool(process, named: "pgbackrest \(command)", errorCodes: [50: .rejected]).output(atMost: 0)
     }
 
+    /// Stores a file that only this process may read as an encrypted object.
+    func put(_ file: String, as object: String) async throws(PortError) {
+        let owner: Command = try OwnerPrograms(user: user).place(named: description).command(
+            program + ["repo-put", object]
+        )
+        let words: [String] = ["sh", "-c", #"exec "$@" <"$0""#, file] + owner.arguments
+        _ = try await BackupTool(Command(words, environment: owner.environment), named: "pgbackrest repo-put").output(
+            atMost: 0
+        )
+    }
+
     /// Reads all files of a backup. Old versions, such as 2.45, ignore `--set` and read the whole stanza.
     ///
     /// - Throws: if it could not find out.

@@ -66,7 +66,7 @@ struct PgBackRestSettings: Sendable {
             at: host.contains("://") ? host : "https://\(host)",
             in: value("s3-region"),
             path: path,
-            parts: ["archive/\(stanza)/", "backup/\(stanza)/"],
+            parts: ["archive/\(stanza)/", "backup/\(stanza)/", StoredJournal.object(of: stanza)],
             isContinuous: true,
             credentials: credentials,
             trustFile: value("storage-ca-file")

@@ -163,7 +163,7 @@ struct PgBackRestTaker: BackupTaker {
         return added[0].label
     }
 
-    /// The plan has secrets, so it goes neither into a repository that may be unencrypted, nor onto a command line.
+    /// Also stores the journal. The plan has secrets, so it goes neither into a repository that may be unencrypted, nor onto a command line.
     private func attachPlan(to label: String, _ context: StepContext) async throws(PortError) {
         guard own.definition.config?.path.hasPrefix("\(StoredPlan.pgBackRestDirectory)/") == true,
             let json = context.storedPlan.flatMap(FileManager.default.contents)
@@ -173,6 +173,10 @@ struct PgBackRestTaker: BackupTaker {
         }
         let variable: String = "\(StoredPlan.annotation)=\(json.base64EncodedString())"
         try await own.run("annotate", ["--set=\(label)"], environment: ["PGBACKREST_ANNOTATION": variable])
+        guard let journal = context.storedJournal else { return }
+        do throws(PortError) { try await own.put(journal, as: StoredJournal.object(of: own.definition.stanza)) } catch {
+            context.print("warning: a recovery will find an older journal, or none: \(error.message)")
+        }
     }
 
     /// A variable has at most 128 KiB (execve(2)).

@@ -65,6 +65,18 @@ list_stanzas() {
     fact file "$file"
 }
 
+# Takes the name of an object, and the variables of its repository.
+fetch_object() {
+    name=$1
+    shift
+    for variable; do export "${variable?}"; done
+    file=$(mktemp)
+    # It works out the passphrase only for its own files.
+    PGBACKREST_CIPHER_PASS=${PGBACKREST_REPO1_CIPHER_PASS-} pgbackrest --no-config --io-timeout=15 --log-level-console=off \
+        repo-get "$name" >"$file" </dev/null || { rm "$file"; exit 1; }
+    fact file "$file"
+}
+
 # The owner may have had another ID on the old server.
 adopt_repository() {
     locate_postgres "$1"

@@ -1,5 +1,6 @@
 import AgentFile
 import Domain
+import FoundationEssentials
 import OperatorAPI
 import Ports
 
@@ -17,6 +18,9 @@ package protocol StandaloneHost: Sendable {
     /// Moves the state of an earlier release to ``StandalonePaths/externalState``, unless it is in use.
     func moveStateOutOfCheckout(_ paths: StandalonePaths)
 
+    /// Installs the database of a ``StoredJournal``. Returns whether it has.
+    func adoptJournal(_ database: Data, _ paths: StandalonePaths) async -> Bool
+
     /// Takes the password out of a PostgreSQL connection string, so that the rest can be an argument.
     func splitPassword(from text: String) throws(CommandFailure) -> (connection: String, password: String?)
 
@@ -32,8 +36,8 @@ package protocol StandaloneHost: Sendable {
     /// What a backup of a running Compose application would contain.
     func survey(_ definition: ComposeDefinition, named name: BackupName) async throws(PortError) -> ComposeSurvey
 
-    /// The standalone server or Compose application whose backups a restic repository has.
-    func application(in repository: ResticDefinition) async throws(PortError) -> StoredApplication
+    /// The standalone servers, or the Compose application, whose backups a restic repository has.
+    func applications(in repository: ResticDefinition) async throws(PortError) -> [StoredApplication]
 
     /// Applies retention to a restic repository by what its backups record. Returns the names of those that have expired.
     func prune(_ repository: ResticDefinition, isDryRun: Bool) async throws(PortError) -> [String]

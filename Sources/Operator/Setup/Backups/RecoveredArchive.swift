@@ -48,10 +48,8 @@ package struct RecoveredArchive: Sendable {
     private static func read(_ storage: PgBackRestStorage, _ password: String, on host: any StandaloneHost)
         async throws(CommandFailure) -> [Stanza]
     {
-        let options: [String: String] = storage.options.merging(["cipher-type": "aes-256-cbc", "cipher-pass": password])
-        { $1 }
         let answer: FoundDatabase = try await FoundDatabase.call(
-            ["list_stanzas"] + PgBackRestStorage.variables(for: options),
+            ["list_stanzas"] + variables(storage, password),
             of: .archiving,
             on: host
         )
@@ -66,8 +64,8 @@ package struct RecoveredArchive: Sendable {
         return stanzas
     }
 
-    /// As the newest backup describes it.
-    package var application: StoredApplication {
+    /// As the newest backup of each stanza describes them.
+    package var applications: [StoredApplication] {
         get throws(CommandFailure) {
             let found: [StoredApplication] = stanzas.compactMap { stanza in
                 // An interrupted backup has no author. The plan of an earlier one than the newest is obsolete.
@@ -79,12 +77,28 @@ package struct RecoveredArchive: Sendable {
                 else { return nil }
                 return StoredApplication(backup: nil, period: oldest...newest, planFiles: files)
             }
-            guard let only = found.first, found.count == 1 else {
-                let finding: String = found.isEmpty ? "no backup has a plan" : "it has the backups of several plans"
-                throw CommandFailure(.failed, "\(finding); copy yours here, and use holdfast run")
+            guard !found.isEmpty else {
+                throw CommandFailure(.failed, "no backup has a plan; copy yours here, and use holdfast run")
             }
-            return only
+            return found
         }
+    }
+
+    /// `nil` if it has none, or if it cannot be read: a recovery does not need it.
+    package func journal(of application: ApplicationID, on host: any StandaloneHost) async -> Data? {
+        let words: [String] =
+            ["fetch_object", StoredJournal.object(of: application.rawValue)] + Self.variables(storage, password)
+        guard let file = try? await FoundDatabase.call(words, of: .archiving, on: host)["file"].joined() else {
+            return nil
+        }
+        defer { try? FileManager.default.removeItem(atPath: file) }
+        return FileManager.default.contents(atPath: file).flatMap { StoredJournal.split(Array($0)).database }
+    }
+
+    private static func variables(_ storage: PgBackRestStorage, _ password: String) -> [String] {
+        PgBackRestStorage.variables(
+            for: storage.options.merging(["cipher-type": "aes-256-cbc", "cipher-pass": password]) { $1 }
+        )
     }
 
     /// Writes the configuration for the new, empty server, as `holdfast init` would.

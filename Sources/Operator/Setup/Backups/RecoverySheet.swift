@@ -6,6 +6,8 @@ import YAML
 package struct RecoverySheet: Sendable {
     package let repository: String
     package let password: String
+    /// `nil` if the repository was named without a sheet.
+    package private(set) var application: ApplicationID?
     /// Those that open its storage.
     package private(set) var variables: [String: String]
 
@@ -37,6 +39,7 @@ package struct RecoverySheet: Sendable {
         var access: [String: String] = [:]
         for entry in tree["environment"]?.entries ?? [] { access[entry.key] = entry.value.text }
         (self.repository, self.password, variables) = (repository, password, access)
+        application = tree["application"]?.text.map { ApplicationID($0) }
     }
 
     /// Without a login.
@@ -69,6 +72,7 @@ package struct RecoverySheet: Sendable {
                 "# That server also needs its own access to the storage, such as an SSH key, a role or a mount."
             )
         }
+        lines.append("application: \(FlowYAML.quoted(application.rawValue))")
         lines += ["repository: \(FlowYAML.quoted(repository))", "password: \(FlowYAML.quoted(password))"]
         lines += ["# The variables with which restic reaches the storage.", "environment:"]
         lines += variables.sorted(by: <).map { "  \($0): \(FlowYAML.quoted($1))" }

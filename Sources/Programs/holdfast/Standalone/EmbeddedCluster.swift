@@ -112,8 +112,15 @@ actor EmbeddedCluster: StandaloneEngine {
                 group.addTask { do { try await agent.run() } catch is CancellationError {} }
             }
         }
-        if let state = await controller.committedState?.applications[application] { _ = reconcileLastMove(with: state) }
+        let cluster: ClusterState? = await controller.committedState
+        if let state = cluster?.applications[application] { _ = reconcileLastMove(with: state) }
         try await store.close()
+        // A new server could not resume a run of this one.
+        if copy == nil, let plan = cluster?.applications[application]?.plan,
+            cluster?.openExecution(of: application) == nil
+        {
+            paths.storeJournal(of: plan)
+        }
         guard copy == nil, access(paths.journal, F_OK) != 0, errno == ENOENT else { return }
         throw PortError(
             .damaged,

@@ -33,6 +33,8 @@ struct LocalMachine: StandaloneHost {
 
     func moveStateOutOfCheckout(_ paths: StandalonePaths) { paths.moveStateOutOfCheckout() }
 
+    func adoptJournal(_ database: Data, _ paths: StandalonePaths) async -> Bool { await paths.adoptJournal(database) }
+
     func splitPassword(from text: String) throws(CommandFailure) -> (connection: String, password: String?) {
         do throws(PostgresFailure) {
             let login: ConnectionString = try ConnectionString(text)
@@ -54,9 +56,10 @@ struct LocalMachine: StandaloneHost {
         try await ComposeBackups.survey(definition, named: name, environment: ProcessInfo.processInfo.environment)
     }
 
-    func application(in repository: ResticDefinition) async throws(PortError) -> StoredApplication {
-        if let server = try await Restic(repository).storedServer() { return server }
-        return try await ComposeBackups.application(in: repository, environment: ProcessInfo.processInfo.environment)
+    func applications(in repository: ResticDefinition) async throws(PortError) -> [StoredApplication] {
+        let servers: [StoredApplication] = try await Restic(repository).storedServers()
+        guard servers.isEmpty else { return servers }
+        return [try await ComposeBackups.application(in: repository, environment: ProcessInfo.processInfo.environment)]
     }
 
     func prune(_ repository: ResticDefinition, isDryRun: Bool) async throws(PortError) -> [String] {

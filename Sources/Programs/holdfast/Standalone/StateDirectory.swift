@@ -1,11 +1,13 @@
+import AgentFile
 import Client
+import Domain
 import FoundationEssentials
 import Glibc
 import Host
 import Ports
 import StoreSQLite
 
-/// Keeps the state of a plan out of its Git checkout (safety contract, 3.8).
+/// Keeps the state of a plan out of its Git checkout, and lets it outlive its host (safety contract, 3.8).
 extension StandalonePaths {
     /// Creates the directory. If it is outside the checkout, a link leads there, which `git clean` may delete.
     func prepareState() throws(PortError) {
@@ -22,6 +24,32 @@ extension StandalonePaths {
         // An interrupted move leaves a directory.
         if unlink(usualState) != 0, errno == EISDIR { rename(usualState, "\(usualState).\(time(nil)).replaced") }
         symlink(state, usualState)
+    }
+
+    /// Leaves the closed journal where backups find it. If that fails, they carry an earlier one.
+    func storeJournal(of plan: Plan) {
+        guard plan.isSingleSite, let home = plan.home, Client.TextFile.exists(sheet) else { return }
+        let copy = StoreDirectory("\(state)/journal-\(getpid())")
+        defer { try? FileManager.default.removeItem(atPath: copy.path) }
+        guard let snapshot = try? StoreSnapshot(of: StoreDirectory(journal), in: copy), !snapshot.wasInUse,
+            FileManager.default.contents(atPath: "\(copy.database)-wal")?.isEmpty != false,
+            let database = FileManager.default.contents(atPath: copy.database), database.count <= StoredJournal.maxSize
+        else { return }
+        try? DurableFile.update("\(agent(of: home))/\(StoredJournal.file)", to: StoredJournal.text(of: database))
+    }
+
+    /// Gives a new server the lost one's journal, unless it has one or this release cannot open that.
+    func adoptJournal(_ database: Data) async -> Bool {
+        guard !Client.TextFile.exists(journal) else { return false }
+        let copy = StoreDirectory("\(state)/journal-recovered")
+        try? FileManager.default.removeItem(atPath: copy.path)
+        defer { try? FileManager.default.removeItem(atPath: copy.path) }
+        do throws(PortError) {
+            try DurableFile.createDirectory(copy.path)
+            try DurableFile.replace(copy.database, with: Array(database))
+            try await SQLiteCoordinationStore(copy, controller: Self.controller).close()
+        } catch { return false }
+        return rename(copy.path, journal) == 0
     }
 
     /// Moves a directory that is still in the checkout. While it is in use, or if it cannot be moved, it stays whole.

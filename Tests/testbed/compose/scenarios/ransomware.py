@@ -26,6 +26,6 @@ def run(servers: Servers) -> None:
 
     servers.credentials = {}
     clone = blog.on(servers.add("blank"))
-    holdfast(clone.engine, "recover", str(sheet), "--as-of", before, "--source-stopped").must_be(DONE, "rolled back")
+    holdfast(clone.engine, "recover", str(sheet), "--as-of", before, "--source-stopped").must_be(DONE, "rolled back", "restored the journal")
     expect(clone.read() == [1], "the post is back")
     Plan(clone).run(*plan.drill)

@@ -20,6 +20,7 @@ def run(laptop):
     programs.run("mount", "-t", "tmpfs", "tmpfs", "/var/tmp")
     laptop.user = "root"
     a_suspect_newest_backup_needs_a_choice(laptop)
+    a_sheet_chooses_among_plans(laptop)
     postgres(laptop, "--restart", 1001, earlier="--dumps")
     postgres(laptop, "--restart --files /srv/uploads --alerts https://ntfy.example.com/topic", 1001)
     postgres(laptop, "--dumps --files /srv/uploads", 1000)
@@ -56,6 +57,18 @@ def a_suspect_newest_backup_needs_a_choice(laptop):
         laptop.type(f"{RECOVER} {options}").must_be(DONE, "is restored")
         expect(laptop.read("/srv/uploads/note") == note, f"{options} restores what it says")
         laptop.do("rm -rf shop.* .holdfast")
+
+
+def a_sheet_chooses_among_plans(laptop):
+    set_up(laptop, "--files /srv/uploads")
+    laptop.do("cp .holdfast/shop/recovery-sheet.yaml sheet && mkdir other /srv/pages && echo a >/srv/pages/a")
+    laptop.do("cd other && cp ../shop.password wiki.password && sed 's/shop/wiki/g; s/files\\b/pages/g' ../shop.yaml >wiki.yaml && "
+              "sed 's/shop.password/wiki.password/; s/^  files:/  pages:/; s/uploads/pages/' ../shop.commands.yaml >wiki.commands.yaml")
+    laptop.do("cd other; holdfast ready wiki.yaml; holdfast agent backup take pages --config .holdfast/wiki/agents/home/agent.json")
+    laptop.do("rm -rf other shop.* .holdfast /srv/*")
+    laptop.type(RECOVER.replace("moved", "shop")).must_be(FAILED, "the plans of shop, wiki")
+    laptop.type("holdfast recover sheet --source-stopped").must_be(DONE, "shop is restored")
+    laptop.do("rm -rf shop.* .holdfast")
 
 
 def postgres(laptop, options, rows, earlier=None):

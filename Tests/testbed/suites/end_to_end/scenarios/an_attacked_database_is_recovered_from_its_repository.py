@@ -10,6 +10,7 @@ SECONDS = 240
 WORLD = "testbed.suites.standalone.laptop:Laptop"
 EXPORT = "export " + " ".join(f"{name}={value}" for name, value in KEY.items())
 OPTIONS = "/etc/mysql/mariadb.conf.d"
+TAKE = "holdfast agent backup take main --config .holdfast/shop/agents/home/agent.json"
 RECOVER = "holdfast recover sheet --source-stopped --as-of"
 
 
@@ -51,16 +52,19 @@ def postgres(laptop, minio, bucket, options, rows):
     server.sql("CREATE DATABASE shop; CREATE ROLE app LOGIN")
     server.sql("CREATE TABLE orders AS SELECT generate_series(1, 1000) AS id", "shop")
     set_up(laptop, minio.create(bucket), options)
+    laptop.do(TAKE)
     server.sql("INSERT INTO orders VALUES (0)", "shop")
     laptop.do("(umask 077; echo private >/run/secret) && ln -s /run/secret /etc/postgresql/15/main/conf.d/link.conf")
     laptop.do("holdfast recovery-points shop.yaml")
     expect("private" not in laptop.read(".holdfast/shop/agents/home/plan.json"), "a link does not bring root's files into a backup")
     # Ten minutes later, the timer locks the WAL that has arrived since the backup.
-    laptop.do("faketime -f +11m holdfast agent backup take main --if-due --config .holdfast/shop/agents/home/agent.json" if rows > 1000 else "true")
+    if bucket == "archive":
+        laptop.do(f"faketime -f +11m {TAKE} --if-due")
     before = minio.attack(bucket)
     drop()
     create()
     laptop.type(f"{RECOVER} {before}").must_be(DONE, "restored the configuration", "is restored")
+    expect("restore-test" in laptop.do("holdfast executions list --plan shop.yaml"), "the journal has the first drill")
     expect(server.sql("SELECT count(*) FROM orders", "shop") == str(rows), "the orders are back")
     expect(server.sql("SHOW work_mem") == "7MB", "so are the settings")
     expect(server.sql("SELECT count(*) FROM pg_hba_file_rules JOIN pg_roles ON rolname = user_name[1] AND rolname = 'app'") == "1", "and the login")

@@ -1,0 +1,61 @@
+import AgentFile
+import Client
+import Domain
+import Ports
+import Setup
+
+/// Finds the plan that `holdfast recover` runs. A location has restic's backups, pgBackRest's, or both.
+struct RepositorySearch {
+    typealias Found = (stored: StoredApplication, files: RecoveredFiles)
+
+    let sheet: RecoverySheet
+    let environment: CommandEnvironment
+
+    /// The newest plan of the sheet's application, or of the only one.
+    func run() async throws(CommandFailure) -> Found {
+        var found: [Found] = []
+        // Dumps from before a change to pgBackRest never expire.
+        for stored in try await candidates().sorted(by: { $0.period.upperBound > $1.period.upperBound }) {
+            do throws(CommandFailure) {
+                let files = try RecoveredFiles(
+                    stored,
+                    repository: sheet.repository,
+                    password: sheet.password,
+                    variables: environment.variables
+                )
+                found.append((stored, files))
+            } catch {
+                // An earlier plan is no substitute for the newest.
+                if found.isEmpty { throw error }
+            }
+        }
+        let names: [ApplicationID] = found.map(\.files.plan.application).unique
+        let wanted: ApplicationID? = sheet.application ?? (names.count == 1 ? names.first : nil)
+        if let newest = found.first(where: { $0.files.plan.application == wanted }) { return newest }
+        let present: String = names.map(\.rawValue).sorted().joined(separator: ", ")
+        throw CommandFailure(
+            .failed,
+            "\(sheet.location) has the plans of \(present); use a recovery sheet whose application is one of them"
+        )
+    }
+
+    private func candidates() async throws(CommandFailure) -> [StoredApplication] {
+        let host: any StandaloneHost = try environment.requireHost()
+        var (found, problems): ([StoredApplication], [String]) = ([], [])
+        do throws(PortError) {
+            found += try await host.applications(
+                in: ResticDefinition(sheet.repository, password: sheet.password, variables: sheet.variables)
+            )
+        } catch {
+            problems.append(error.message)
+        }
+        do throws(CommandFailure) {
+            found += try await RecoveredArchive(at: sheet.repository, password: sheet.password, in: environment)
+                .applications
+        } catch {
+            problems.append("if the backups are pgBackRest's: \(error.message)")
+        }
+        guard !found.isEmpty else { throw CommandFailure(.failed, problems.joined(separator: "\n")) }
+        return found
+    }
+}
