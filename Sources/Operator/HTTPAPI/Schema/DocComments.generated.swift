@@ -260,6 +260,7 @@ extension DocComments {
         CoverageView.Failure/host A host is lost with its disks.
         CoverageView.Failure/database The database server fails on a healthy host.
         CoverageView.Failure/damagedData Data is deleted or corrupted, on the replicas too.
+        CoverageView.Failure/compromisedHost An attacker uses the credentials on a host to destroy its data and its backups.
         CoverageView.Failure/badRelease A deployment breaks the application.
         DNSEvent Records about a group of DNS records.
         DNSEvent/adopted Holdfast took over the records.
