@@ -17,7 +17,7 @@ package struct RepositoryBucket: Sendable {
     /// Whether the database server adds objects between backups.
     let isContinuous: Bool
 
-    /// - Parameter endpoint: scheme, host and port. For AWS itself, the region decides.
+    /// `endpoint` has scheme, host and port. For AWS itself, the region decides.
     package init(
         _ name: String,
         at endpoint: String,

@@ -16,7 +16,7 @@ struct RecoveredConfiguration {
     private let files: [String: String]
     private let host: any StandaloneHost
 
-    /// - Parameter hasArchive: whether pgBackRest restores the data directory, with Holdfast's own archiving in it.
+    /// `hasArchive` says whether pgBackRest restores the data directory, with Holdfast's own archiving in it.
     init(_ stored: [String: String], hasArchive: Bool, on host: any StandaloneHost) {
         let wanted: [String: String] = stored.filter {
             !hasArchive || !$0.key.hasSuffix(StoredConfiguration.alterSystemFile)
