@@ -48,7 +48,14 @@ package struct StandaloneFiles: Codable {
 
     /// Opens the repository as a blank server would: with the recovery sheet alone, and without the variables of a shell.
     func testSheet(environment: [String: String]) async throws(PortError) {
-        guard let sheet, Self.text(of: sheet) != nil else { return }
+        guard let sheet, let text = Self.text(of: sheet) else { return }
+        let remedy: String = "if the repository or a key has changed, correct \(sheet), and replace your copies of it"
+        // An earlier repository may still open. The location of pgBackRest's is not in the commands file.
+        if let location = text.firstMatch(of: #/(?m)^repository: "(.+)"$/#)?.1, let settings = Self.text(of: commands),
+            !settings.contains("pgbackrest:"), !settings.contains(location)
+        {
+            throw PortError(.rejected, "the recovery sheet names no repository of \(commands); \(remedy)")
+        }
         let inherited: [String] = (["PATH", "LD_LIBRARY_PATH", "HOME"] + ComposeDefinition.dockerVariables).compactMap {
             name in
             environment[name].map { "\(name)=\($0)" }
@@ -57,8 +64,6 @@ package struct StandaloneFiles: Codable {
             (try? FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self/exe")) ?? "holdfast"
         let command = Command(["env", "-i"] + inherited + [program, "recover", sheet, "--dry-run"])
         do throws(PortError) { _ = try await BackupTool(command, named: "holdfast recover").output(atMost: 0) } catch {
-            let remedy: String =
-                "if the repository or a key has changed, correct \(sheet), and replace your copies of it"
             throw PortError(error.code, "the recovery sheet does not work: \(error.message); \(remedy)")
         }
     }

@@ -56,6 +56,8 @@ def append_only(laptop):
 
     laptop.do("sed -i 's/^password: .*/password: outdated/' .holdfast/shop/recovery-sheet.yaml")
     laptop.type("holdfast drill run shop.yaml weekly").must_be(FAILED, "the recovery sheet does not work")
+    laptop.do("sed -i 's,/shop/,/earlier/,' .holdfast/shop/recovery-sheet.yaml")
+    laptop.type("holdfast agent backup test files --config .holdfast/shop/agents/home/agent.json").must_be(FAILED, "names no repository")
 
 
 def object_lock(laptop, minio):
