@@ -56,7 +56,7 @@ def set_up(laptop):
     laptop.type(f"{init} /var/backups/shop").must_be(USAGE, "--allow-local")
     laptop.type(f"{init} /var/backups/shop --web 80/").must_be(USAGE, "--web is for a cluster")
     laptop.type(f"{init} /var/backups/file/shop --allow-local").must_be(FAILED, "again")
-    password = laptop.read("shop.password")
+    password = laptop.read("recovery-sheet.yaml")
     laptop.type(f"{init} /var/backups/shop --allow-local").must_be(DONE, "shop.password", "every 10m", "passed a drill", "backups are dumps")
     laptop.type(f"{init} /var/backups/other --allow-local").must_be(REFUSED, "other contents")
     expect(laptop.read("shop.password") == password, "the password is kept")
