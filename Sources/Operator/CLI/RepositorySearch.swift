@@ -55,6 +55,9 @@ struct RepositorySearch {
         } catch {
             problems.append("if the backups are pgBackRest's: \(error.message)")
         }
+        if sheet.repository.hasPrefix("s3:") {
+            problems.append("if its objects were deleted or overwritten, add --as-of TIME")
+        }
         guard !found.isEmpty else { throw CommandFailure(.failed, problems.joined(separator: "\n")) }
         return found
     }

@@ -39,7 +39,10 @@ class Plan:
         project = self.project
         self.run("init", "--repository", self.repository, "--application", project.name, *["--allow-local"] * self.repository.startswith("/"),
                  "--web", project.url + project.page, "--contains", project.text)
-        self.engine.run("cp", "-p", project.directory / f"{project.name}.password", self.password)
+        file = project.directory / f"{project.name}.password"
+        # In a Git checkout, it is elsewhere.
+        if self.engine.file(file).exists():
+            self.engine.run("cp", "-p", file, self.password)
         return self
 
     def configure(self, **settings: object) -> None:

@@ -30,6 +30,15 @@ struct ObjectLocker: Sendable {
     /// Locks a test object, and tries to shorten that lock and to delete it.
     func test(at now: Timestamp) async throws(AWSFailure) -> (Protection.Verdict, reason: String) {
         let (bucket, key): (S3Bucket, String) = (client.bucket, "\(repository.prefix)holdfast-deletion-test")
+        // Its backup program may read the location differently.
+        let listing: AWSRequest = bucket.list(
+            repository.prefix + (repository.parts.first ?? ""),
+            by: nil,
+            from: .beginning
+        )
+        guard S3Page(try await client.askBriefly(listing).body)?.objects.isEmpty == false else {
+            return (.denied, "its objects are not in /\(repository.prefix), so they cannot be locked")
+        }
         let content: [UInt8] = Array("Holdfast tests whether its host can delete this.\n".utf8)
         guard let version = try await client.askBriefly(bucket.writing(content, to: key)).header("x-amz-version-id")
         else { return (.exposed, "its bucket keeps no versions") }

@@ -1,4 +1,5 @@
 import AWS
+import Cryptography
 import Domain
 import HTTP
 import Ports
@@ -13,6 +14,7 @@ package struct RepositoryBucket: Sendable {
     /// Empty, or with a slash at its end.
     let prefix: String
     /// Below ``prefix``, the folders (with a slash) and the objects that belong to it. The bucket may hold other data.
+    /// Every repository has the first.
     let parts: [String]
     /// Whether the database server adds objects between backups.
     let isContinuous: Bool
@@ -50,11 +52,15 @@ package struct RepositoryBucket: Sendable {
         } else if let profile = variables["AWS_PROFILE"] {
             credentials = .profile(profile)
         }
+        // With a scheme, restic reads it as a URL.
+        let path: String =
+            match.1 == nil
+            ? String(match.4) : PercentEncoding.decode(String(match.4.prefix { !"?#".contains($0) })) ?? ""
         self.init(
             String(match.3),
             at: "\(match.1 ?? "https")://\(match.2)",
             in: variables["AWS_DEFAULT_REGION"],
-            path: String(match.4),
+            path: path,
             parts: ["config", "keys/", "data/", "index/", "snapshots/"],
             isContinuous: false,
             credentials: credentials,

@@ -30,7 +30,7 @@ struct Protection: Hashable, Codable, Sendable {
         /// The server has refused to delete, but not to overwrite.
         case overwritable
         case exposed
-        /// The key lacks a right that the test needs.
+        /// The test cannot run until an operator acts, for example because the key lacks a right.
         case denied
         /// It could not be tested now.
         case unknown

@@ -1,4 +1,5 @@
 import Domain
+import Glibc
 import Host
 import Ports
 
@@ -11,6 +12,14 @@ extension Restic {
     ///
     /// - Returns: the names of those backups.
     package func prune(isDryRun: Bool) async throws(PortError) -> [String] {
+        var status = stat()
+        // Its server could not read the files that pruning writes.
+        if let directory = definition.directory, stat("\(directory)/config", &status) == 0, status.st_uid != geteuid(),
+            !isDryRun
+        {
+            let owner: String = Account(id: status.st_uid)?.name ?? "user \(status.st_uid)"
+            throw PortError(.rejected, "\(directory) belongs to \(owner); run this command as that user")
+        }
         let (all, isWhole): ([ResticBackup.Snapshot], Bool) = try await snapshots([], within: ResticTaker.listingLimit)
         guard isWhole else { throw PortError(.damaged, "some snapshots in \(self) cannot be read; run restic check") }
         let sets: [String?: [ResticBackup]] = Dictionary(grouping: all) { $0.value(of: "holdfast-set") }

@@ -71,6 +71,15 @@ struct BackupInit {
                 "a cluster has taken over \(outline.application); set up backups in its agent.yaml"
             )
         }
+        let local: String = String(repository.trimmingPrefix("local:"))
+        if outline.paths.isInCheckout, local.hasPrefix("\(outline.paths.directory)/"),
+            !TextFile.exists(outline.paths.commands)
+        {
+            throw CommandFailure(
+                .usage,
+                "--repository: git clean would delete \(local); choose a directory outside the checkout"
+            )
+        }
         var done: Progress = try await chooseMethod(outline, found)
         outline.usesPgBackRest = done.archive != nil
         if let (engine, server) = found.other {

@@ -48,6 +48,19 @@ struct BackupSettings: Hashable, Sendable {
         guard repository.wholeMatch(of: #/(?:/|local:/|(?:s3|sftp|rest|b2|azure|gs|swift|rclone):).+/#) != nil else {
             throw CommandFailure(.usage, "--repository: write a location such as s3:s3.amazonaws.com/BUCKET/PATH")
         }
+        // restic's own error would show the password.
+        if repository.hasPrefix("rest:"),
+            repository.prefixMatch(of: #/rest:[a-z+]+://([^/?#]*@)?(\[[^\]]+\]|[^/?#@:]*)(:\d+)?(/|$)/#) == nil
+        {
+            throw CommandFailure(
+                .usage,
+                "--repository: write rest:https://USER:PASSWORD@HOST/PATH, with %2F for a slash in the login, and likewise # and ?"
+            )
+        }
+        // restic decodes these, and pgBackRest does not.
+        if repository.hasPrefix("s3:http"), repository.contains(where: "%?#".contains) {
+            throw CommandFailure(.usage, "--repository: choose a path without %, ? and #")
+        }
         guard repository.hasPrefix("/") || repository.hasPrefix("local:"), !allowsLocal else { return }
         let remedy: String = "name remote storage, or add --allow-local"
         throw CommandFailure(.usage, "--repository: a directory may be lost with its host; \(remedy)")

@@ -57,6 +57,7 @@ def postgres(laptop, minio, bucket, options, rows):
     laptop.do("(umask 077; echo private >/run/secret) && ln -s /run/secret /etc/postgresql/15/main/conf.d/link.conf")
     laptop.do("holdfast recovery-points shop.yaml")
     expect("private" not in laptop.read(".holdfast/shop/agents/home/plan.json"), "a link does not bring root's files into a backup")
+    laptop.do("rm /etc/postgresql/15/main/conf.d/link.conf")
     # Ten minutes later, the timer locks the WAL that has arrived since the backup.
     if bucket == "archive":
         laptop.do(f"faketime -f +11m {TAKE} --if-due")
