@@ -34,8 +34,8 @@ struct BackupSettings: Hashable, Sendable {
         let nightly: [String] = [
             "every: 1d", #"window: "03:00-04:00""#, "retention: {within: 7d, weekly: 4, monthly: 6}",
         ]
-        let recent: String = every < .seconds(3600) ? "within: 1d, hourly: 168" : "within: 7d"
-        let frequent: [String] = ["every: \(every.text)", "retention: {\(recent), weekly: 4, monthly: 6}"]
+        let kept: String = every < .seconds(3600) ? "within: 1d, hourly: 168, weekly: 4, monthly: 6" : "within: 7d"
+        let frequent: [String] = ["every: \(every.text)", "retention: {\(kept)}"]
         return (isNightly ? nightly : frequent) + locality
     }
 

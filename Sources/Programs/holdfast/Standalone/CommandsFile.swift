@@ -101,6 +101,18 @@ struct CommandsFile {
         return capabilities
     }
 
+    /// One of its sets in each restic repository that Holdfast takes backups into.
+    var repositories: [(set: BackupName, restic: ResticDefinition)] {
+        var seen: Set<String> = []
+        return (contents.own.shared.backups ?? [:]).compactMap { name, backup in
+            let definition: BackupDefinition = backup.definition
+            guard definition.take != nil, let restic = definition.ownRepository ?? definition.files?.restic,
+                seen.insert(restic.repository).inserted
+            else { return nil }
+            return (name, restic)
+        }
+    }
+
     /// Leaves the plan where its backups find it. Those of a Compose application read the files themselves.
     private func storePlan(in region: RegionID, with resources: ConfiguredResources) throws(PortError) {
         let backups: [BackupDefinition] = (resources.backups ?? [:]).values.map(\.definition)

@@ -1,4 +1,5 @@
 import AgentCommands
+import AgentFile
 import AgentState
 import CLI
 import Client
@@ -6,6 +7,7 @@ import Controller
 import DNSProviders
 import Decision
 import Domain
+import Driver
 import Glibc
 import HTTP
 import Host
@@ -29,6 +31,7 @@ actor EmbeddedCluster: StandaloneEngine {
     private let logger: Logger
     private var agents: [EmbeddedAgent] = []
     private var scheduledBackups: [RegionID: [BackupName]] = [:]
+    private var uncached: [(set: BackupName, restic: ResticDefinition)] = []
     private var hasHeartbeat: Bool = false
     private let starting: WorkQueue<EmbeddedAgent> = WorkQueue()
 
@@ -135,6 +138,11 @@ actor EmbeddedCluster: StandaloneEngine {
         guard agents.isEmpty else { return }
         let file = try CommandsFile(paths, of: plan)
         hasHeartbeat = file.heartbeatFile != nil
+        if copy == nil, plan.isSingleSite, let home = plan.home,
+            !Client.TextFile.exists("\(paths.agent(of: home))/restores")
+        {
+            uncached = file.repositories
+        }
         for region in plan.regions.map(\.id) {
             try copy?.copyBackupRecords(of: region)
             let capabilities: AgentCapabilities = try file.capabilities(in: region)
@@ -150,7 +158,14 @@ actor EmbeddedCluster: StandaloneEngine {
         }
     }
 
-    func startAgents() { agents.forEach(starting.add) }
+    /// A new host must fetch every snapshot once, which can take longer than a check may.
+    func startAgents() async {
+        let repositories: [(set: BackupName, restic: ResticDefinition)] = uncached
+        uncached = []
+        // The checks report a failure.
+        for (set, restic) in repositories { _ = try? await Restic(restic).backups(of: set, within: .seconds(300)) }
+        agents.forEach(starting.add)
+    }
 
     func hasResults(of checks: [CheckID], in regions: [RegionID]) async -> Bool {
         var isComplete: Bool = true
