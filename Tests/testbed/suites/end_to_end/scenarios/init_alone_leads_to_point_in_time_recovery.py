@@ -115,7 +115,7 @@ def init_finishes_the_job(laptop, server):
     expect("enable --now holdfast-schedule-shop.timer" in laptop.lines("calls"), "the timer is enabled")
     expect(laptop.do(f"stat -c '%U %a' {CONFIGURATION}").strip() == "postgres 400", "only the server's user reads the secrets")
     expect(laptop.type(f"grep -rq 'db-system-id' {REPOSITORY}/pgbackrest").code != DONE, "the repository is encrypted")
-    laptop.type(f"{INIT} --backup-only").must_be(DONE, "any second", CONFIGURATION)
+    laptop.type(f"{INIT} --backup-only").must_be(DONE, "any second", "recovery-sheet.yaml")
     laptop.type(INIT.replace(REPOSITORY, "/var/backups/other")).must_be(REFUSED, "other contents")
     laptop.do("pg_ctlcluster 15 main restart")
     expect(server.sql("SHOW archive_mode") == "on", "archiving outlasts a restart")
