@@ -157,6 +157,8 @@ struct TakeTests {
 
         #expect(try await !judge().points.map(\.backup).contains(theirs))
         try configure("", in: "shared")
+        #expect(try await judge().skipped.map(\.reason) == ["it is of other data than this host has backed up"])
+        try await host.sh("rm -r state")
         #expect(try await judge().points.map(\.backup) == [theirs])
     }
 
