@@ -1,5 +1,7 @@
 """In a bucket with Object Lock, backups still expire, and are recovered after an attack with the host's key."""
 
+import time
+
 from testbed.services.storage import MINIO, Minio, add_address
 from testbed.suites.standalone.uploads import RECOVER, TAKE, is_covered, lose, set_up
 from testbed.support.answer import DONE, FAILED, REFUSED, expect
@@ -21,7 +23,12 @@ def run(laptop):
     laptop.do("sed -i 's/retention: {[^}]*}/retention: {daily: 1}/' shop.commands.yaml; holdfast ready shop.yaml; true")
     laptop.do("echo newer >uploads/note")
     laptop.type(TAKE).must_be(DONE, "deleted files-")
+    # The locks now have less time left than they must, as they do after a week.
+    rule = {"ObjectLockEnabled": "Enabled", "Rule": {"DefaultRetention": {"Mode": "COMPLIANCE", "Days": 30}}}
+    minio.script("locked", f"s3.put_object_lock_configuration(Bucket=bucket, ObjectLockConfiguration={rule})")
     laptop.do(TAKE.replace("take", "expire") + " && " + TAKE)
+    end = minio.script("locked", "print(s3.head_object(Bucket=bucket, Key='shop/config')['ObjectLockRetainUntilDate'].timestamp())")
+    expect(end > time.time() + 30 * 86400, "the lock of an old object is renewed")
     before = minio.attack("locked")
     lose(laptop)
     laptop.type(RECOVER).must_be(FAILED)
