@@ -23,7 +23,7 @@ package struct ComposeDefinition: Sendable, Codable {
     package var project: String?
     /// Volumes and paths that are neither backed up nor replaced.
     package var exclude: [String]?
-    /// Databases that are stopped and copied instead of dumped, by service.
+    /// Services that must be shut down before their files are copied. The whole application is then stopped, not frozen.
     package var coldCopy: [String]?
     /// Services that cannot run in isolation.
     package var untested: [String]?
@@ -41,8 +41,11 @@ package struct ComposeDefinition: Sendable, Codable {
 
     package init(directory: String) { self.directory = ConfiguredPath(directory) }
 
-    package var stopsServices: Bool { stop ?? true }
+    /// Whether a backup freezes or stops the services for its cut.
+    package var holdsServices: Bool { stop ?? true }
     package var downtimeLimit: Duration { maxDowntime?.value ?? .seconds(900) }
+    /// Most proxies give up on a request after a minute.
+    package var freezeLimit: Duration { maxDowntime?.value ?? .seconds(50) }
     package var startLimit: Duration { startTimeout?.value ?? .seconds(300) }
 
     /// The variables that find the engine. Others, such as DOCKER_AUTH_CONFIG, are secret.

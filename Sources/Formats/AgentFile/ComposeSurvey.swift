@@ -1,7 +1,7 @@
 import ConfigurationFile
 import Domain
 
-/// What a backup of a running Compose application would contain, for `holdfast init`.
+/// What a backup of a Compose application would contain, for `holdfast init`.
 package struct ComposeSurvey: Sendable {
     /// A service, a mount, a database or a file.
     package struct Item: Sendable, Encodable {
@@ -27,6 +27,10 @@ package struct ComposeSurvey: Sendable {
     package var warnings: [String] = []
     /// A URL for each published port. It may not speak HTTP.
     package var pages: [String] = []
+    /// The size of the databases whose changed files are copied while requests wait.
+    package var frozenBytes: UInt64 = 0
+    /// Whether its databases can be restored to a time between two backups.
+    package var hasLog: Bool = false
 
     package init(project: String, objection: @escaping @Sendable (ComposeDefinition.Check) async -> String?) {
         (self.project, self.objection) = (project, objection)

@@ -9,6 +9,7 @@ package struct StoredApplication: Sendable {
     package let period: ClosedRange<Timestamp>
     /// The text of its plan, of its commands file and of the small files that they name, by path.
     package let planFiles: [String: String]
+    package var isCompose: Bool = false
     /// The containers and data of a Compose application that this host already has.
     package var existing: [String] = []
     /// The ``StoredJournal`` in its newest backup in restic.

@@ -29,7 +29,7 @@ package enum BackupAction: String, Hashable, Sendable, CaseIterable {
     package static let copy: String = "copy"
     /// The outputs that are journalled even if the step does not declare them: operators need them afterwards.
     package static let recordedOutputs: [String] = [
-        "backup", "comparison", "connection", "copy", "kept", "reaches", "rehearsal",
+        "application", "backup", "comparison", "connection", "copy", "kept", "reaches", "rehearsal",
     ]
 
     /// Whether it replaces production data.

@@ -69,7 +69,7 @@ struct Discovery: Sendable {
             )
         }
         for service in deployment.services { await spareMemoryStore(service) }
-        if site.definition.stopsServices {
+        if site.definition.holdsServices {
             try deployment.requireDetached()
             try await spareNamespaceOwners()
             manifest.warnings += try await restartWarnings()
@@ -276,7 +276,7 @@ struct Discovery: Sendable {
         if service.mounts.contains(where: { $0.target != mount.target && inner.contains(Directory(path: $0.target)) }) {
             obstacle = "it has mounts inside its data directory"
         }
-        if site.definition.stopsServices, let owner = project.containers.first(where: container.joins) {
+        if site.definition.holdsServices, let owner = project.containers.first(where: container.joins) {
             obstacle = "it shares a namespace of \(owner.service)"
         }
         if obstacle == nil {
@@ -295,7 +295,7 @@ struct Discovery: Sendable {
             }
         }
         let reason: String = obstacle ?? "its variables do not allow a login as the superuser"
-        guard site.definition.stopsServices else {
+        guard site.definition.holdsServices else {
             throw PortError(
                 .rejected,
                 "\(service.name) must be stopped for a backup, because \(reason); remove \(site.setting).stop"

@@ -58,7 +58,7 @@ struct ComposeSource: ResticSource {
         {
             throw PortError(.rejected, "the move would lose the last writes to \(service): \(risk.rawValue)")
         }
-        if site.definition.stopsServices || isFinal {
+        if site.definition.holdsServices || isFinal {
             for snapshot in found.manifest.snapshots { try await writer.upload(part(snapshot, of: found.manifest)) }
             writers = try await self.writers(of: found)
             try await found.requireRestartable()
@@ -69,7 +69,7 @@ struct ComposeSource: ResticSource {
         let start: Instant = SystemTime().instant
         let pause = ServicePause(site, in: context.directories)
         var manifest: Manifest = found.manifest
-        if site.definition.stopsServices || isFinal {
+        if site.definition.holdsServices || isFinal {
             manifest = try await pause.hold(writers) { (stopped: [Container]) async throws(PortError) -> Manifest in
                 var manifest: Manifest = try await save(found, to: writer)
                 manifest.warnings += stopped.filter(\.wasKilled).map(\.service).unique.map {
