@@ -14,6 +14,9 @@ const char *const script_compose_image = (const char[]){
 const char *const script_compose_resume = (const char[]){
 #embed "Files/compose-resume.sh" suffix(, 0)
 };
+const char *const script_compose_thaw = (const char[]){
+#embed "Files/compose-thaw.sh" suffix(, 0)
+};
 const char *const script_copy_old_data = (const char[]){
 #embed "Files/copy-old-data.sh" suffix(, 0)
 };

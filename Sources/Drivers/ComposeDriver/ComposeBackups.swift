@@ -26,7 +26,8 @@ package struct ComposeBackups: BackupDriver {
             name: name,
             definition: compose,
             docker: Docker(environment: environment),
-            protected: paths
+            protected: paths,
+            hasStandby: definition.take?.application != nil
         )
         taker = definition.take.map {
             ResticTaker($0, named: name, of: ComposeSource(site: site, restic: restic), into: restic)
@@ -38,11 +39,15 @@ package struct ComposeBackups: BackupDriver {
 
     package func list(_ request: ListingRequest) async throws(PortError) -> BackupListing {
         let backups: [ResticBackup] = try await restic.backups(of: name, within: request.limit)
-        let own: [ResticBackup] = backups.filter { $0[StoredBackup.projectKey] != nil }
+        let own: [ResticBackup] = backups.filter(Self.isApplication)
+        let chain = BackupChain(own)
         return BackupListing(
             own.compactMap { (backup: ResticBackup) -> BackupFacts? in
                 guard var facts = backup.facts(for: ComposeSource(site: site, restic: restic), condition: .intact)
                 else { return nil }
+                // The project may have moved. A restore finds out whether its old directory has another.
+                facts.findings.removeAll { $0.code == .settingDiffers }
+                chain.describe(&facts, of: backup)
                 ExpectedMounts.review(&facts, of: backup)
                 SQLiteCopies.review(&facts, of: backup)
                 facts.findings += CoverageGap.all(in: backup[CoverageGap.key]).map { $0.finding(in: name.rawValue) }
@@ -56,7 +61,7 @@ package struct ComposeBackups: BackupDriver {
 
     package func restoreDefect() async -> String? {
         let programs: [String] =
-            ["docker", "nsenter", "flock"] + (site.definition.checks?.isEmpty == false ? ["curl"] : [])
+            ["docker", "nsenter", "flock", "tar"] + (site.definition.checks?.isEmpty == false ? ["curl"] : [])
         var defect: String? =
             restic.defect(in: environment) ?? programs.firstNonNil { Command([$0]).defect(in: environment) }
         do throws(PortError) {
@@ -82,22 +87,26 @@ package struct ComposeBackups: BackupDriver {
     // MARK: Restores
 
     package func restore(_ request: RestoreRequest, _ context: StepContext) async throws(PortError) -> RestoredCopy {
-        guard
-            let backup = try await restic.backups(of: name, within: Docker.patience).first(where: {
-                $0.name == request.backup.name
-            })
-        else { throw PortError(.rejected, "\(request.backup.name) is no longer in \(restic)") }
+        let backups: [ResticBackup] = try await restic.backups(of: name, within: Docker.patience)
+        let isRolled: Bool = request.selection.reaches > request.selection.point.ended ?? request.selection.point.time
+        let next: ResticBackup? = isRolled ? BackupChain(backups).successor(of: request.backup.name) : nil
+        guard let backup = backups.first(where: { $0.name == request.backup.name }), next != nil || !isRolled else {
+            throw PortError(.rejected, "\(request.backup.name) or its log is no longer in \(restic)")
+        }
         try await copy(context).discard(isKnown: false)
         let record: ApplicationCopy.Record
         do throws(PortError) {
-            record = try await copy(context).restore(StoredBackup(restic: restic, backup: backup), request)
+            record = try await copy(context).restore(StoredBackup(restic: restic, backup: backup), continuedBy: next.map { StoredBackup(restic: restic, backup: $0) }, request)
         } catch {
             throw error.blamingBackup(inDrill: context.isTest)
         }
         var warnings: [String] = record.manifest.warnings
         let untested: [String] = IsolatedModel(record.manifest, untested: site.definition.untested ?? []).untested
         if !untested.isEmpty { warnings.insert("not tested: \(untested.joined(separator: ", "))", at: 0) }
-        if request.queries.isEmpty, site.definition.checks?.contains(where: { $0.contains != nil }) != true {
+        if isRolled {
+            context.print("the databases are those of \(request.selection.reaches); files are those of \(request.selection.point.time), and those that had been added by then")
+        }
+        if request.queries.isEmpty, !record.manifest.pages(or: site.definition.checks).contains(where: { $0.check.contains != nil }) {
             context.print("nothing has read its data: add a page with contains to \(site.setting).checks")
         }
         var restored = RestoredCopy(

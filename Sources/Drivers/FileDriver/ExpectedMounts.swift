@@ -17,7 +17,11 @@ package struct ExpectedMounts {
     /// For the manifest of the set's next backup.
     package func facts(for name: BackupName, in restic: Restic) async throws(PortError) -> [String: String] {
         let backups: [ResticBackup] = try await restic.backups(of: name, within: CommandLimits.day)
-        let previous: ResticBackup? = backups.last { $0.point != nil }
+        return await facts(after: backups.last { $0.point != nil })
+    }
+
+    /// The same, if the set's newest complete backup is known.
+    package func facts(after previous: ResticBackup?) async -> [String: String] {
         let recorded: String = previous?[Self.mountsKey] ?? ""
         let host: String = TextFile.read("/proc/sys/kernel/hostname")?.trimmed ?? ""
         let mounted: Set<Directory> = Set(Mount.all().map { Directory(path: $0.point) }.filter(isRelevant))

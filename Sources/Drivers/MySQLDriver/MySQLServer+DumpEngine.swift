@@ -64,6 +64,18 @@ extension MySQLServer: FingerprintingEngine {
         in container: Place,
         ignoring isIgnored: (String) -> Bool
     ) async throws(PortError) -> (counts: [String: UInt64], findings: [RecoveryFinding]) {
+        try await load(dump, into: data, settings: settings, in: container, ignoring: isIgnored, replay: nil)
+    }
+
+    /// `replay` may roll the stopped server forward.
+    static func load(
+        _ dump: BackupStream,
+        into data: String,
+        settings: [String],
+        in container: Place,
+        ignoring isIgnored: (String) -> Bool,
+        replay: ((MySQLCopy) async throws(PortError) -> Void)?
+    ) async throws(PortError) -> (counts: [String: UInt64], findings: [RecoveryFinding]) {
         let flavor = Flavor(isMariaDB: try await container.missing(["mariadbd"]).isEmpty)
         let copy = MySQLCopy(
             at: container,
@@ -73,7 +85,11 @@ extension MySQLServer: FingerprintingEngine {
             administrator: "root"
         )
         try await copy.create(options: settings, owner: nil)
-        try await copy.loadServer(dump)
+        if let replay {
+            try await copy.loadServer(dump) { () async throws(PortError) in try await replay(copy) }
+        } else {
+            try await copy.loadServer(dump)
+        }
         let counts: [String: UInt64] = try await copy.client.count()
         let findings: [RecoveryFinding]
         do throws(PortError) { findings = try await copy.comparison(ignoring: isIgnored).findings } catch {
@@ -96,6 +112,7 @@ extension MySQLServer: FingerprintingEngine {
         adding extra: [String] = [],
         spool: Directory? = nil,
         needsPosition: Bool = false,
+        at cut: Cut? = nil,
         remedy: String
     ) async throws(PortError) -> DumpRecord {
         // Without these, a dump silently omits what the login cannot see.
@@ -108,13 +125,14 @@ extension MySQLServer: FingerprintingEngine {
             program: try await dumper(for: catalog),
             options: extra + (flavor.isMariaDB ? ["--ignore-database=#mysql50#lost+found"] : []),
             spool: spool,
-            needsPosition: needsPosition
+            needsPosition: needsPosition,
+            cut: cut
         )
-        let cut: Timestamp? = try await DumpOutput.save(by: save, environment: place.environment) {
+        let snapshot: Timestamp? = try await DumpOutput.save(by: save, environment: place.environment) {
             output async throws(PortError) in try await dump.print(to: output)
         }
         var facts: [String: String] = [Self.name: catalog.version]
-        facts[ServerSite.snapshotKey] = cut?.description
+        facts[ServerSite.snapshotKey] = snapshot?.description
         return DumpRecord(facts: facts)
     }
 

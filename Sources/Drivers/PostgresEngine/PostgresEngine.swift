@@ -12,7 +12,7 @@ package struct PostgresEngine: FingerprintingEngine {
     package static let title: String = "PostgreSQL"
     package static let serverPrograms: [String] = ["postgres", "postmaster"]
 
-    private var place: Place
+    var place: Place
 
     package static func linkedFiles(of server: ServerProcess) -> [String] {
         let data: Directory = server.entry.appending("cwd")
@@ -177,12 +177,12 @@ package struct PostgresEngine: FingerprintingEngine {
         return (counts, findings)
     }
 
-    private func rows(_ sql: String) async throws(PortError) -> [[String]] {
+    func rows(_ sql: String) async throws(PortError) -> [[String]] {
         let text: String = try await place.run(Self.client, input: sql)
         return text.isEmpty ? [] : text.fields(separatedBy: "\n").map { $0.fields(separatedBy: "\t") }
     }
 
-    private func databases() async throws(PortError) -> [String] {
+    func databases() async throws(PortError) -> [String] {
         let query: String = """
             SELECT datname FROM pg_database WHERE datallowconn AND datconnlimit <> -2 AND datname <> 'template0'
             ORDER BY datname <> 'template1', datname;
@@ -195,7 +195,7 @@ package struct PostgresEngine: FingerprintingEngine {
     }
 
     /// A script of psql that runs the statements in each of these databases.
-    private func inEach(_ databases: [String], _ sql: String) -> String {
+    func inEach(_ databases: [String], _ sql: String) -> String {
         databases.map { database in
             let quoted: String = database.escaping(["\\": "\\\\", "'": "\\'", "\"": "\"\""])
             return

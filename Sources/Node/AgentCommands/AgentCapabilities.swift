@@ -70,7 +70,8 @@ package struct AgentCapabilities: Sendable {
             let places: [String] = backup.makeDriver(named: name, databases: databases).taker?.places ?? []
             return ScheduledBackup(
                 schedule: TakeSchedule(name, take, places: places, in: file.fencing.directories),
-                command: builtinActions.command(["backup", "take", name.rawValue, "--if-due"])
+                command: builtinActions.command(["backup", "take", name.rawValue, "--if-due"]),
+                isCompose: backup.compose != nil
             )
         }
         resourceMonitor = ResourceMonitor(of: file.fencing.directories, databases: databases, environment: environment)

@@ -87,6 +87,7 @@ package actor BackupScheduler {
 package struct ScheduledBackup: Sendable {
     package let schedule: TakeSchedule
     let command: [String]
+    package var isCompose: Bool = false
 
     /// Leaves the agent's systemd unit if it can, because no nice value offsets that unit's `CPUWeight`. systemd then no
     /// longer kills it with the agent, so the kernel must.
@@ -103,6 +104,9 @@ package struct ScheduledBackup: Sendable {
     package var archivingLog: ScheduledBackup {
         ScheduledBackup(schedule: schedule, command: command.map { $0 == "--if-due" ? "--log" : $0 })
     }
+
+    /// The same set, with the command that takes a backup at once.
+    package var atOnce: ScheduledBackup { ScheduledBackup(schedule: schedule, command: command.filter { $0 != "--if-due" }) }
 
     /// - Returns: its summary; `nil` on a standby.
     package func run() async throws(PortError) -> String? {

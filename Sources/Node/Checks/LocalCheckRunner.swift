@@ -66,7 +66,7 @@ package struct LocalCheckRunner: CheckRunner {
             $0.value.subject(named: $0.key, among: databases, environment: environment)
         }
         pauses = backups.values.reduce(into: [:]) { pauses, backup in
-            guard let application = backup.take?.application, let compose = backup.compose, compose.stopsServices
+            guard let application = backup.take?.application, let compose = backup.compose, compose.holdsServices
             else { return }
             pauses[application] = max(pauses[application] ?? .zero, compose.downtimeLimit)
         }

@@ -12,11 +12,11 @@ import Setup
 struct RecoverCommand: RunnableCommand, Sendable {
     static let configuration = CommandConfiguration(
         commandName: "recover",
-        abstract: "Rebuilds a lost server's data or Docker Compose application on a blank server.",
+        abstract: "Rebuilds a lost server's data or Docker Compose applications on a blank server.",
         discussion: """
             It reads the plan from the newest backup, runs its restore scenario, takes a backup, and installs the \
             timer. Everything written since the restored backup is lost. After a failure or an interruption, the same \
-            command continues.
+            command continues. If the repository has several Compose projects, it recovers all, or those that you name.
 
             It needs root, restic or pgBackRest, and Docker with Compose or an empty database server, as on the old \
             server. For S3 without a sheet, set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. \
@@ -26,6 +26,8 @@ struct RecoverCommand: RunnableCommand, Sendable {
 
     @Argument(help: "The recovery sheet that init has written, or the repository as it was given to init.")
     var repository: String
+    @Option(help: ArgumentHelp("Recover only this application of the repository. Repeatable.", valueName: "name"))
+    var application: [String] = []
     @OptionGroup var password: RepositoryPassword
     @Option(
         help: ArgumentHelp(
@@ -66,15 +68,45 @@ struct RecoverCommand: RunnableCommand, Sendable {
         if !dryRun { try await confirmStopped(in: environment) }
         let search = RepositorySearch(sheet: sheet, environment: environment)
         if let asOf { try await RepositoryRollback(search: search).run(to: asOf) }
-        let (stored, files): (StoredApplication, RecoveredFiles) = try await search.run()
-        let server = BlankServer(for: files, on: try environment.requireHost())
-        try await server.requirePackages()
-        guard !dryRun else {
+        let all: [RepositorySearch.Found] = try await search.run(for: application.map { ApplicationID($0) })
+        for (stored, files) in all {
+            try await BlankServer(for: files, on: try environment.requireHost()).requirePackages()
+            guard dryRun else { continue }
             let newest: String = stored.period.upperBound.text
-            return environment.print(
-                StyledText("\(sheet.location) has the plan of \(files.plan.application), and a backup of \(newest)")
-            )
+            environment.print(StyledText("\(sheet.location) has the plan of \(files.plan.application), and a backup of \(newest)"))
         }
+        if dryRun { return }
+        var pending: [RepositorySearch.Found] = all.filter { all.count == 1 || !$0.files.paths.isRecovered }
+        for name in all.map(\.files.plan.application) where !pending.contains(where: { $0.files.plan.application == name }) {
+            environment.print(StyledText("\(name) is already on this server"))
+        }
+        var failures: [String] = []
+        // Each application serves before the first backup of any, and none waits for the repair of another.
+        for isRestoring in [true, false] {
+            for (stored, files) in pending {
+                do throws(CommandFailure) {
+                    try await isRestoring ? restore(stored, files, by: sheet, opening: open, in: environment) : resumeBackups(of: files, in: environment)
+                } catch {
+                    if all.count == 1 || Task.isCancelled { throw error }
+                    environment.warn("\(files.plan.application): \(error.message)")
+                    failures.append(files.plan.application.rawValue)
+                    pending.removeAll { $0.files.plan.application == files.plan.application }
+                }
+            }
+        }
+        guard failures.isEmpty else {
+            throw CommandFailure(.failed, "the recovery of \(failures.joined(separator: ", ")) is not finished; see above, and repeat this command")
+        }
+    }
+
+    private func restore(
+        _ stored: StoredApplication,
+        _ files: RecoveredFiles,
+        by sheet: RecoverySheet,
+        opening open: @escaping StandaloneEngine.Open,
+        in environment: CommandEnvironment
+    ) async throws(CommandFailure) {
+        let server = BlankServer(for: files, on: try environment.requireHost())
         let isNew: Bool = !TextFile.exists(files.paths.recovery)
         if isNew {
             try await requireBlank(stored, server)
@@ -116,9 +148,7 @@ struct RecoverCommand: RunnableCommand, Sendable {
         environment.print(
             StyledText("\(files.plan.application) is restored. Point its DNS records to this server.", .good)
         )
-        try sheet.write(for: files.plan.application, session.paths)
-        try await resumeBackups(of: files, in: environment)
-        try? FileManager.default.removeItem(atPath: files.paths.recovery)
+        try sheet.write(for: stored.isCompose ? sheet.application : files.plan.application, session.paths)
     }
 
     private func readSheet(in environment: CommandEnvironment) async throws(CommandFailure) -> RecoverySheet {
@@ -219,11 +249,11 @@ struct RecoverCommand: RunnableCommand, Sendable {
                 environment.warn("the backups \(name) are not restored, and fail until you take them over")
                 continue
             }
-            if let downtime = try await backups.take(name, in: home, option: "--take-over", remedy: remedy).downtime {
-                environment.print(StyledText("downtime: \(downtime)"))
-            }
+            _ = try await backups.take(name, in: home, option: "--take-over", remedy: remedy)
         }
-        if await backups.installTimer() { return environment.print(StyledText("Backups and drills are scheduled.")) }
+        let isScheduled: Bool = await backups.installTimer()
+        try? FileManager.default.removeItem(atPath: files.paths.recovery)
+        if isScheduled { return environment.print(StyledText("Backups and drills are scheduled.")) }
         environment.print(
             StyledText(
                 "Nothing is scheduled yet. Next: holdfast schedule install \(ShellText.word(files.paths.plan))",
@@ -238,4 +268,5 @@ struct RecoverCommand: RunnableCommand, Sendable {
 extension StandalonePaths {
     /// Exists until a recovery is finished. It names the execution, and then says that the restore is complete.
     var recovery: String { "\(state)/recovery" }
+    fileprivate var isRecovered: Bool { TextFile.exists(sheet) && !TextFile.exists(recovery) }
 }

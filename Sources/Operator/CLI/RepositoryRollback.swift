@@ -19,7 +19,8 @@ struct RepositoryRollback {
         let root: String = StandalonePaths.permanentRoot
         let note: String = "\(root)/rollback-\(String(sheet.location.fingerprint, radix: 36))"
         if (try? TextFile.read(note)) == "\(time)" { return }
-        if let paths = try? await search.run().files.paths, TextFile.exists(paths.agents) {
+        let plans: [StandalonePaths] = (try? await search.run(for: []).map(\.files.paths)) ?? []
+        if let paths = plans.first(where: { TextFile.exists($0.agents) }) {
             throw CommandFailure(
                 .refused,
                 "--as-of: this server already uses the repository, in \(paths.state); use a blank server"

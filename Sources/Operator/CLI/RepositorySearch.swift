@@ -4,15 +4,15 @@ import Domain
 import Ports
 import Setup
 
-/// Finds the plan that `holdfast recover` runs. A location has restic's backups, pgBackRest's, or both.
+/// Finds the plans that `holdfast recover` runs. A location has restic's backups, pgBackRest's, or both.
 struct RepositorySearch {
     typealias Found = (stored: StoredApplication, files: RecoveredFiles)
 
     let sheet: RecoverySheet
     let environment: CommandEnvironment
 
-    /// The newest plan of the sheet's application, or of the only one.
-    func run() async throws(CommandFailure) -> Found {
+    /// The newest plan of each `named` application. By default those are the sheet's, the only one, or all Compose projects.
+    func run(for named: [ApplicationID]) async throws(CommandFailure) -> [Found] {
         var found: [Found] = []
         // Dumps from before a change to pgBackRest never expire.
         for stored in try await candidates().sorted(by: { $0.period.upperBound > $1.period.upperBound }) {
@@ -26,17 +26,17 @@ struct RepositorySearch {
                 found.append((stored, files))
             } catch {
                 // An earlier plan is no substitute for the newest.
-                if found.isEmpty { throw error }
+                if found.isEmpty || stored.isCompose { throw error }
             }
         }
         let names: [ApplicationID] = found.map(\.files.plan.application).unique
-        let wanted: ApplicationID? = sheet.application ?? (names.count == 1 ? names.first : nil)
-        if let newest = found.first(where: { $0.files.plan.application == wanted }) { return newest }
+        let isUnambiguous: Bool = names.count == 1 || found.allSatisfy(\.stored.isCompose)
+        let usual: [ApplicationID] = sheet.application.map { [$0] } ?? (isUnambiguous ? names.sorted { $0.rawValue < $1.rawValue } : [])
+        let wanted: [ApplicationID] = named.isEmpty ? usual : named.unique
+        let chosen: [Found] = wanted.compactMap { name in found.first { $0.files.plan.application == name } }
+        if !chosen.isEmpty, chosen.count == wanted.count { return chosen }
         let present: String = names.map(\.rawValue).sorted().joined(separator: ", ")
-        throw CommandFailure(
-            .failed,
-            "\(sheet.location) has the plans of \(present); use a recovery sheet whose application is one of them"
-        )
+        throw CommandFailure(.failed, "\(sheet.location) has the plans of \(present); choose among them with --application")
     }
 
     private func candidates() async throws(CommandFailure) -> [StoredApplication] {

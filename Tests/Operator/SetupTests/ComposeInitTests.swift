@@ -21,7 +21,7 @@ struct ComposeInitTests {
             definition: ComposeDefinition(directory: bench.folder),
             survey: ComposeSurvey(project: project) { _ in nil }
         )
-        return try BackupOutline(command, BackupSettings(command.backups, stopsServices: true), .absent, found)
+        return try BackupOutline(command, BackupSettings(command.backups, for: found), .absent, found)
     }
 
     @Test(arguments: ["compose", "docker_compose"])
@@ -50,7 +50,7 @@ struct ComposeInitTests {
         )
         try definition.validate(at: "backups.app")
         #expect(definition.restic?.repository == "/mnt/blog" && definition.restic?.environment == nil)
-        #expect(definition.take?.every?.value == .seconds(86_400))
+        #expect(definition.take?.every?.value == .seconds(600))
         #expect(try TextFile.read(outline.path("password")) == "word\n")
         #expect(files.conflicts.isEmpty)
         try bench.write("other", to: "blog.yaml")

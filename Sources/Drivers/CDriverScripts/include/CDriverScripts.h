@@ -5,6 +5,7 @@ extern const char *_Nonnull const script_abandon_timelines;
 extern const char *_Nonnull const script_clean_replica;
 extern const char *_Nonnull const script_compose_image;
 extern const char *_Nonnull const script_compose_resume;
+extern const char *_Nonnull const script_compose_thaw;
 extern const char *_Nonnull const script_copy_old_data;
 extern const char *_Nonnull const script_decrypt_wal;
 extern const char *_Nonnull const script_enclose;

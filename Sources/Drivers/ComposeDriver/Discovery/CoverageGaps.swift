@@ -1,15 +1,25 @@
 import Domain
 import FileDriver
 
-/// Data of a service that a backup leaves out, although no setting excludes it.
+/// What a backup leaves out of a service or cannot verify, although no setting asks for that.
 struct CoverageGap: Hashable, Sendable {
     enum Kind: String, Sendable {
         /// The place is a variable that names a database or a bucket outside the project.
         case external
         /// The place is a path in the container, outside its mounts.
         case unmounted
-        /// The place is the data of a Redis that is meant to save it, but would not when it is stopped.
+        /// The place is the data of a Redis that is meant to save it, but cannot be made to.
         case memory
+        /// The place is a table that is saved without its rows.
+        case volatile
+        /// The place is the name of an image that could not be saved.
+        case image
+        /// The place is the target of a mount of an unknown type.
+        case mount
+        /// The place is a key of the service that isolation does not know.
+        case setting
+        /// The place is the URL of a check that production has failed.
+        case page
     }
 
     let kind: Kind
@@ -21,15 +31,25 @@ struct CoverageGap: Hashable, Sendable {
             switch kind {
             case .external: ("the data that \(place) of \(service) names", "back it up separately")
             case .unmounted: ("\(place) of \(service), which is not on a volume", "move it to a volume")
-            case .memory: ("what \(service) holds in memory", "start it with exec, and with all its settings")
+            case .memory: ("what \(service) holds in memory", "start it with all its settings, including any password")
+            case .volatile: ("the rows of the unlogged table \(place) in \(service)", "run ALTER TABLE … SET LOGGED")
+            case .image: ("the image \(place), so a recovery needs its registry", "build or pull it anew, and recreate \(service)")
+            case .mount: ("\(place) of \(service), a mount of an unknown type", "back it up separately")
+            case .setting: ("the setting \(place) of \(service), without which drills run it", "test it yourself")
+            case .page: ("the page \(place), whose check production fails", "repair \(service), or correct backups.\(set).compose.checks")
             }
         let subject: String = "\(set)/\(service)/\(place.trimmingPrefix("/"))"
+        guard kind != .page, kind != .setting else {
+            return RecoveryFinding(.notChecked, subject, "not verified: \(data)", remedy: remedy)
+        }
         return RecoveryFinding(.dataNotBackedUp, subject, "not covered: \(data)", remedy: remedy)
     }
 
     /// For the tags of a backup, from which the check reads them without downloading anything.
     static func fact(for gaps: [CoverageGap]) -> String? {
-        let entries: [String] = gaps.prefix(maxRecorded).map { "\($0.kind.rawValue):\($0.service):\($0.place)" }
+        let entries: [String] = gaps.prefix(maxRecorded).map {
+            "\($0.kind.rawValue):\($0.service):\($0.place.replacing(separator, with: escapedSeparator))"
+        }
         return entries.isEmpty ? nil : entries.joined(separator: separator)
     }
 
@@ -37,13 +57,14 @@ struct CoverageGap: Hashable, Sendable {
         (fact ?? "").split(separator: separator).compactMap { (entry: Substring) -> CoverageGap? in
             let fields: [String] = entry.split(separator: ":", maxSplits: 2).map { String($0) }
             guard fields.count == 3, let kind = Kind(rawValue: fields[0]) else { return nil }
-            return CoverageGap(kind: kind, service: fields[1], place: fields[2])
+            return CoverageGap(kind: kind, service: fields[1], place: fields[2].replacing(escapedSeparator, with: separator))
         }
     }
 
     static let key: String = "gaps"
     /// No normalised path contains it.
     private static let separator: String = "//"
+    private static let escapedSeparator: String = "/./"
     /// Every listing of the repository reads the tags of all backups.
     private static let maxRecorded: Int = 32
 }
@@ -80,6 +101,14 @@ extension Deployment.Service {
     /// The addresses of its published ports that only this host has.
     var hostAddresses: [String] { model.items("ports").map { $0.text("host_ip") }.filter(\.isHostAddress).unique }
 
+    /// Its keys and mounts that Holdfast does not know. A restore keeps them.
+    var unknownSettings: [CoverageGap] {
+        let keys: [String] = model.members.keys.filter { !$0.hasPrefix("x-") && !IsolatedModel.knows($0) }.sorted()
+        let mounts: [JSON] = model.items("volumes").filter { !["bind", "volume", "tmpfs", "image"].contains($0.text("type")) }
+        return keys.map { CoverageGap(kind: .setting, service: name, place: $0) }
+            + mounts.map { CoverageGap(kind: .mount, service: name, place: $0.text("target")) }
+    }
+
     /// The paths in the output of `docker diff` that look like data. Most are caches, logs and generated configuration.
     func unsavedData(among changes: [String]) -> [CoverageGap] {
         let places: [String] = changes.compactMap { (change: String) -> String? in
@@ -104,8 +133,8 @@ extension Deployment.Service {
 extension Container {
     /// RabbitMQ and MongoDB replica sets find their data by host name, which by default is the container's ID
     /// (docker-library/rabbitmq issue 106).
-    func hostNameWarning(in model: JSON) -> String? {
-        guard !isOneOff, model[["services", service, "hostname"]] == nil,
+    func hostNameWarning(in model: JSON?) -> String? {
+        guard !isOneOff, model?[["services", service, "hostname"]] == nil,
             hostName.wholeMatch(of: #/[0-9a-f]{12}/#) != nil,
             variables["RABBITMQ_DATA_DIR"] != nil || json.strings("Args").contains(where: { $0.hasPrefix("--replSet") })
         else { return nil }

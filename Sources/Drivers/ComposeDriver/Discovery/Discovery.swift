@@ -11,54 +11,74 @@ struct Discovery: Sendable {
     let project: LiveProject
     private(set) var manifest: Manifest
     /// By service.
-    private(set) var memoryStores: [String: MemoryStore.Risk] = [:]
-    /// The services in whose namespaces a container keeps running.
+    private(set) var memoryStores: [String: MemoryStore] = [:]
+    /// The services that cannot be stopped, because a container keeps running in their namespaces.
     private(set) var namespaceOwners: [String] = []
     private(set) var gaps: [CoverageGap] = []
     /// What follows from the operator's own settings, or from the nature of a service.
     private(set) var notes: [String] = []
+    let hold: Hold
+    let engine: Docker.Engine
     private let site: ComposeSite
-    private let engine: Docker.Engine
     private var deployment: Deployment { manifest.deployment }
 
-    /// The services that a backup does not stop.
-    var keptRunning: [String] { manifest.dumps.map(\.service) + memoryStores.keys + namespaceOwners }
+    /// What happens to the services that write files, for the instant of the cut.
+    enum Hold {
+        case none
+        /// Their requests wait.
+        case freeze
+        case stop
+    }
 
-    init(of site: ComposeSite) async throws(PortError) {
+    /// The services that fix their own state at the cut.
+    var snapshotted: [String] {
+        manifest.databases.map(\.service) + memoryStores.filter { $0.value.snapshotFile != nil }.keys.sorted()
+    }
+
+    /// The services that the cut neither freezes nor stops.
+    var keptRunning: [String] {
+        let volatile: [String] = memoryStores.compactMap { if case .none = $0.value.coverage { $0.key } else { nil } }
+        // A service without files could write to two databases between their snapshots.
+        let isSpared: Bool = hold == .freeze && snapshotted.count < 2
+        let others: [Deployment.Service] = deployment.services.filter { hold == .none || isSpared && !manifest.hasData($0) }
+        return snapshotted + volatile + namespaceOwners + others.map(\.name)
+    }
+
+    /// `former` is the last manifest. No write may follow a backup that `isFinal`.
+    init(of site: ComposeSite, after former: Manifest? = nil, isFinal: Bool = false) async throws(PortError) {
         self.site = site
+        let isCold: Bool = site.definition.coldCopy?.isEmpty == false
+        hold = isFinal ? .stop : !site.definition.holdsServices ? .none : isCold ? .stop : .freeze
         engine = try await site.docker.engine()
-        project = try await LiveProject(site.definition, site.docker)
-        guard project.containers.contains(where: { $0.isRunning && !$0.isOneOff }) else {
-            throw PortError(
-                .rejected,
-                "no container of a project in \(project.directory) is running; run docker compose up --detach there or, if its data is lost, restore a backup"
-            )
-        }
-        let model: JSON = try await project.model()
-        manifest = Manifest(architecture: engine.architecture, deployment: try await project.deployment(model))
+        project = try await LiveProject(site.definition, site.docker, former: former?.deployment)
+        var (model, defect): (JSON?, PortError?) = (nil, nil)
+        do throws(PortError) { model = try await project.model() } catch { defect = error }
+        let described = try await ProjectDescription(of: project, model: model, after: former?.deployment)
+        manifest = Manifest(architecture: engine.architecture, deployment: described.deployment)
+        try requireApplication(after: former, defect)
         try findStores(environmentFiles: await project.serviceEnvironmentFiles())
         try requireCoverage(of: model)
-        if let conflict = deployment.addressConflict { throw PortError(.rejected, conflict) }
         manifest.exposure = try await Exposure(of: project)
         groupByFileSystem()
-        for service in deployment.services { try await chooseMethod(for: service) }
+        for service in deployment.services {
+            try await chooseMethod(for: service)
+            await examineMemoryStore(service)
+        }
         for file in site.protected where file.isPlanFile { manifest.planFiles[file.path] = TextFile.read(file.path) }
-        gaps = deployment.externalData
+        gaps += deployment.externalData
         manifest.warnings = manifest.hostRequirements.map { "a recovery on another host needs \($0)" }
         manifest.warnings += project.containers.compactMap { $0.hostNameWarning(in: model) }
-        try await replaceLostImages()
+        if let defect { manifest.warnings.append("the Compose files cannot be read, so the backup describes only the containers: \(defect.message)") }
         for service in deployment.services {
             for address in service.hostAddresses {
                 manifest.warnings.append(
                     "\(service.name) publishes a port on \(address), which another host would replace with 127.0.0.1"
                 )
             }
+            gaps += service.unknownSettings
             guard let container = project.containers(of: service.name).first else { continue }
-            let changes: [String] = try await site.docker.lines(["diff", container.id])
-            gaps += service.unsavedData(among: changes)
-        }
-        for container in project.containers where container.isRunning && container.isOneOff {
-            manifest.warnings.append("\(container.name) was not stopped, so the backup may be inconsistent")
+            // This fails if its image is gone.
+            gaps += service.unsavedData(among: (try? await site.docker.lines(["diff", container.id])) ?? [])
         }
         for service in project.containers.filter(\.isFailing).map(\.service).unique {
             manifest.warnings.append("\(service) is restarting or unhealthy, so it may not work after a restore either")
@@ -68,29 +88,52 @@ struct Discovery: Sendable {
                 "\(container.service) had exited with code \(container.exitCode) before the backup"
             )
         }
-        for service in deployment.services { await spareMemoryStore(service) }
-        if site.definition.holdsServices {
+        switch hold {
+        case .none: manifest.warnings.append("no service was frozen, so the backup may be inconsistent")
+        case .freeze: break
+        case .stop:
+            if let conflict = deployment.addressConflict { throw PortError(.rejected, conflict) }
             try deployment.requireDetached()
             try await spareNamespaceOwners()
             manifest.warnings += try await restartWarnings()
-        } else {
-            manifest.warnings.append("no service was stopped, so the backup may be inconsistent")
+            for container in project.containers where container.isRunning && container.isOneOff {
+                manifest.warnings.append("\(container.name) was not stopped, so the backup may be inconsistent")
+            }
         }
     }
 
-    private mutating func spareMemoryStore(_ service: Deployment.Service) async {
-        let saved: [Directory] = service.mounts.filter { manifest.store(of: $0)?.omission == nil }.map {
-            Directory(path: $0.target)
+    /// A backup of lost or outdated data would become the newest.
+    private func requireApplication(after former: Manifest?, _ defect: PortError?) throws(PortError) {
+        if project.containers.contains(where: { $0.isRunning && !$0.isOneOff }) { return }
+        let remedy: String = "run docker compose up --detach there or, if its data is lost, restore a backup"
+        guard !site.hasStandby, !deployment.services.isEmpty else {
+            let cause: String = defect.map { " (\($0.message))" } ?? ""
+            throw PortError(.rejected, "no container of a project in \(project.directory) is running\(cause); \(remedy)")
         }
-        guard let store = project.containers(of: service.name).first(where: \.isRunning).flatMap(MemoryStore.init),
-            let risk = await store.risk(savedPaths: saved, site.docker)
+        guard let former, former.deployment.directory == deployment.directory, former.deployment.name == deployment.name else { return }
+        for mount in former.deployment.services.flatMap(\.mounts) where !mount.isReadOnly {
+            guard let store = former.store(of: mount), store.omission == nil else { continue }
+            let isLost: Bool = mount.volume.map { former.deployment.key(ofVolume: $0) != nil && deployment.volumes[$0] == nil } ?? !mount.source.exists
+            guard isLost, project.containers.isEmpty else { continue }
+            throw PortError(.rejected, "\(store.label) of the project in \(project.directory) is gone; \(remedy)")
+        }
+    }
+
+    private mutating func examineMemoryStore(_ service: Deployment.Service) async {
+        let omitted: [Directory] = manifest.omitted
+        guard let container = project.containers(of: service.name).first(where: \.isRunning),
+            let store = await MemoryStore(container, site.docker, saved: { service.source(of: $0).flatMap { $0.isWithin(omitted) ? nil : $0 } })
         else { return }
-        memoryStores[service.name] = risk
-        notes.append("\(service.name) keeps running, and what it holds in memory is not covered: \(risk.rawValue)")
-        switch risk {
-        // Its own next restart loses that data too.
-        case .noVolume, .noPersistence: break
-        case .shell, .reconfigured: gaps.append(CoverageGap(kind: .memory, service: service.name, place: "memory"))
+        memoryStores[service.name] = store
+        for index in deployment.services.indices where deployment.services[index].name == service.name {
+            manifest.deployment.services[index].isMemoryStore = true
+        }
+        if case .none(let risk) = store.coverage {
+            notes.append("what \(service.name) holds in memory is not covered: \(risk.rawValue)")
+        }
+        // Otherwise its own next restart loses that data too.
+        if store.coverage == .none(.reconfigured) || store.coverage == .unknown && hold != .stop {
+            gaps.append(CoverageGap(kind: .memory, service: service.name, place: "memory"))
         }
     }
 
@@ -114,20 +157,6 @@ struct Discovery: Sendable {
         }
     }
 
-    /// The containerd image store drops a running container's image when a build replaces it (docker/compose issue 14028).
-    private mutating func replaceLostImages() async throws(PortError) {
-        let present: [String] = try await site.docker.lines(["images", "--all", "--quiet", "--no-trunc"])
-        for (index, service) in deployment.services.enumerated() where !present.contains(service.image) {
-            guard let name = project.containers(of: service.name).first?.json.text("Config", "Image"),
-                let newer = await site.docker.imageID(name), newer != service.image
-            else { continue }
-            manifest.deployment.services[index].image = newer
-            manifest.warnings.append(
-                "the image that \(service.name) runs no longer exists, so the backup has the newer \(name)"
-            )
-        }
-    }
-
     private mutating func findStores(environmentFiles: [String]) throws(PortError) {
         let excluded: [Directory] = site.excludedPaths(in: deployment)
         guard !deployment.directory.isWithin(excluded + site.ownPaths) else {
@@ -136,15 +165,14 @@ struct Discovery: Sendable {
                 "the project directory cannot be excluded, or be one of Holdfast's own; exclude paths below it"
             )
         }
-        for service in deployment.services {
-            for mount in service.mounts where manifest.store(of: mount) == nil {
-                let label: String = deployment.label(of: mount, in: service)
-                var store = Manifest.Store(label: label, path: mount.source, isDirectory: !mount.source.isFile)
-                store.omission = mount.source.isWithin(excluded) ? .excluded : try omission(of: mount, label)
-                manifest.stores.append(store)
-            }
+        for (mount, service) in deployment.allMounts where manifest.store(of: mount) == nil {
+            let label: String = deployment.label(of: mount, in: service)
+            var store = Manifest.Store(label: label, path: mount.source, isDirectory: !mount.source.isFile)
+            store.omission = mount.source.isWithin(excluded) ? .excluded : try omission(of: mount, label)
+            manifest.stores.append(store)
         }
-        for file in deployment.files + deployment.environmentFiles + environmentFiles + [".env"] {
+        let files: [String] = deployment.files + project.containers.filter { !$0.isOneOff }.flatMap(project.files)
+        for file in files + deployment.environmentFiles + environmentFiles + [".env"] {
             let path = Directory(resolving: file.hasPrefix("/") ? file : "\(deployment.directory)/\(file)")
             guard path.isFile, !path.isWithin(excluded + site.ownPaths),
                 !manifest.stores.contains(where: { $0.path == path })
@@ -180,24 +208,10 @@ struct Discovery: Sendable {
         return path.isDirectory || path.isFile ? nil : .hostAccess
     }
 
-    /// Refuses a project of which data or services would silently be left out.
-    private func requireCoverage(of model: JSON) throws(PortError) {
-        let declared: [String: JSON] = model.entries("services")
-        for container in project.containers
-        where container.isRunning && !container.isOneOff && declared[container.service] == nil {
-            throw PortError(
-                .rejected,
-                "the container \(container.name) is not in \(deployment.files.excerpt(separator: ", ")); unless it is obsolete, run docker compose up --detach --force-recreate with -f for each of the project's files"
-            )
-        }
-        for (name, service) in declared.sorted(by: { $0.key < $1.key }) {
+    /// Refuses a project of which data would silently be left out.
+    private func requireCoverage(of model: JSON?) throws(PortError) {
+        for name in deployment.services.map(\.name) {
             let own: [Container] = project.containers(of: name)
-            if own.isEmpty, service["profiles"] == nil, (service["scale"] ?? service[["deploy", "replicas"]]) != 0 {
-                throw PortError(
-                    .rejected,
-                    "the service \(name) has no container; start it, or give it a profile if it is not in use"
-                )
-            }
             for mount in own.flatMap({ $0.json.items("Mounts") }) {
                 let label: String = "\(name):\(mount.text("Destination"))"
                 guard let volume = deployment.volumes[mount.text("Name")], volume.path.hasContent,
@@ -212,16 +226,18 @@ struct Discovery: Sendable {
         }
         for service in deployment.services { try requireSavedWAL(of: service) }
         for kind in ["secrets", "configs"] {
-            guard let name = model.entries(kind).filter({ $0.value["environment"] != nil }).keys.min() else { continue }
+            let used: [String] = deployment.services.flatMap { $0.model.items(kind) }.map { $0.text("source") }
+            guard let name = used.first(where: { deployment.model[[kind, $0, "environment"]] != nil }) else { continue }
             throw PortError(
                 .rejected,
                 "\(kind).\(name) comes from a variable, which Compose does not reveal; use file instead"
             )
         }
-        for name in (site.definition.coldCopy ?? []) + (site.definition.untested ?? []) where declared[name] == nil {
+        let names: [String] = (deployment.services.map(\.name) + (model?.entries("services") ?? [:]).keys).unique
+        for name in (site.definition.coldCopy ?? []) + (site.definition.untested ?? []) where !names.contains(name) {
             throw PortError(
                 .rejected,
-                "\(site.setting): there is no service \(name); \(name.remedy(among: declared.keys.sorted()))"
+                "\(site.setting): there is no service \(name); \(name.remedy(among: names.sorted()))"
             )
         }
     }
@@ -250,10 +266,10 @@ struct Discovery: Sendable {
         manifest.snapshots = groups.sorted { $0.key < $1.key }.map { Manifest.Snapshot(paths: $0.value) }
     }
 
-    /// A copy of a stopped server is always exact, so it is used wherever a dump may not be.
+    /// A copy of a frozen or stopped server is always exact, so it is used wherever the other methods may not be.
     private mutating func chooseMethod(for service: Deployment.Service) async throws(PortError) {
         guard let container = project.containers(of: service.name).first(where: \.isRunning),
-            let process = container.mainProcess, let kind = Dump.Engine(program: process.program),
+            let process = container.mainProcess, let kind = Database.Engine(program: process.program),
             let directory = kind.type.dataDirectory(of: process.server)
         else { return }
         let inner = Directory(path: directory)
@@ -265,42 +281,48 @@ struct Discovery: Sendable {
                 "\(service.name) keeps database files in \(path), which is not on a volume; \(remedy)"
             )
         }
-        guard let mount = service.mounts.last(where: { Directory(path: $0.target).contains(inner) }) else {
-            throw refusal(inner)
-        }
-        let top: Directory = mount.source.appending(service.declaration(of: mount)?.text("volume", "subpath") ?? "")
-        let data: Directory = inner.moving(Directory(path: mount.target), to: top)
+        guard let data = service.source(of: inner) else { throw refusal(inner) }
         guard !data.isWithin(manifest.omitted) else { return }
         if let path = container.unmountedDatabaseFile(of: process, kind, mounts: service.mounts) { throw refusal(path) }
         var obstacle: String? = site.definition.coldCopy?.contains(service.name) == true ? "cold_copy names it" : nil
-        if service.mounts.contains(where: { $0.target != mount.target && inner.contains(Directory(path: $0.target)) }) {
+        if service.mounts.contains(where: { Directory(path: $0.target) != inner && inner.contains(Directory(path: $0.target)) }) {
             obstacle = "it has mounts inside its data directory"
         }
-        if site.definition.holdsServices, let owner = project.containers.first(where: container.joins) {
+        if hold == .stop, let owner = project.containers.first(where: container.joins) {
             obstacle = "it shares a namespace of \(owner.service)"
         }
-        if obstacle == nil {
-            let probe: DumpProbe? = try? await kind.server(in: container, site.docker).probe(data: inner.path)
+        if obstacle == nil, let status = data.attributes, let server = try? await kind.server(in: container, site.docker) {
+            let online: (any OnlineEngine)? = server as? any OnlineEngine
+            var probe: DumpProbe? = try? await online?.probeOnline(data: inner.path)
+            var isHot: Bool = kind.online?.transientFiles != nil
+            if case .exact? = probe {} else if hold == .none {
+                (probe, isHot) = (try? await server.probe(data: inner.path), false)
+            } else if online == nil {
+                probe = .obstacle("its dumps have no snapshot")
+            }
             if case .obstacle(let reason)? = probe { obstacle = reason }
-            if case .exact(let settings)? = probe, let status = data.attributes {
-                return manifest.dumps.append(
-                    Dump(
-                        service: service.name,
-                        engine: kind,
-                        data: data,
-                        owner: "\(status.st_uid):\(status.st_gid)",
-                        settings: settings
-                    )
-                )
+            if case .exact(let settings)? = probe {
+                let owner: String = "\(status.st_uid):\(status.st_gid)"
+                let database = Database(service: service.name, engine: kind, data: data, owner: owner, settings: settings)
+                guard isHot else { return manifest.dumps.append(database) }
+                manifest.hotCopies = (manifest.hotCopies ?? []) + [database]
+                return await findVolatileTables(in: service.name, online)
             }
         }
         let reason: String = obstacle ?? "its variables do not allow a login as the superuser"
-        guard site.definition.holdsServices else {
+        guard hold != .none else {
             throw PortError(
                 .rejected,
-                "\(service.name) must be stopped for a backup, because \(reason); remove \(site.setting).stop"
+                "\(service.name) must be frozen for a backup, because \(reason); remove \(site.setting).stop"
             )
         }
         manifest.coldCopies[service.name] = reason
+        guard hold == .freeze else { return }
+        await findVolatileTables(in: service.name, try? await kind.server(in: container, site.docker) as? any OnlineEngine)
+    }
+
+    private mutating func findVolatileTables(in service: String, _ server: (any OnlineEngine)?) async {
+        let tables: [String] = (try? await server?.volatileTables()) ?? []
+        gaps += tables.map { CoverageGap(kind: .volatile, service: service, place: $0) }
     }
 }

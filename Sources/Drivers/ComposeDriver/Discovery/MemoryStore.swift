@@ -1,55 +1,85 @@
 import Domain
+import Driver
+import DumpDriver
 import FileDriver
+import Ports
 
-/// A container that runs nothing but Redis, Valkey or memcached. Stopping it for a backup may empty it.
-struct MemoryStore {
+/// A container that runs nothing but Redis, Valkey or memcached, whose files may not have what it holds in memory.
+struct MemoryStore: Sendable {
+    enum Coverage: Equatable, Sendable {
+        /// `BGSAVE` at the cut writes this file of the host.
+        case snapshot(Directory)
+        /// Its append-only file is always current.
+        case files
+        /// It cannot be asked, and saves its data only now and then, and when it is stopped.
+        case unknown
+        case none(Risk)
+    }
+
     enum Risk: String {
         case noVolume = "its data is on no volume that is backed up"
         case noPersistence = "its persistence is off"
-        case shell = "its shell would not let it save on shutdown (start it with exec)"
-        case reconfigured =
-            "a restart would revert its CONFIG SET, and may not load its data (start it with those settings)"
+        case reconfigured = "a restart would revert its CONFIG SET, and may not load its data"
     }
 
-    private let container: Container
-    private let server: Container.Process
-    /// A shell does not pass SIGTERM on, so the server would be killed before it saves.
-    private let isBehindShell: Bool
+    private(set) var coverage: Coverage = .none(.noVolume)
+    private let place: Place
+    private let client: String
+    private let password: String
 
-    init?(_ container: Container) {
+    /// `saved` returns where the backup has a path of the container.
+    init?(_ container: Container, _ docker: Docker, saved: (Directory) -> Directory?) async {
         let processes: [Container.Process] = container.processes
         // Health checks have sessions of their own.
         let own: [Container.Process] = processes.filter {
             $0.session == processes.first?.session && !Self.shells.contains($0.program) && !$0.program.hasSuffix(".sh")
         }
         guard let server = own.first, own.allSatisfy({ Self.servers.contains($0.program) }) else { return nil }
-        (self.container, self.server, isBehindShell) = (container, server, processes.first?.program != server.program)
+        let arguments: String = container.json.strings("Args").joined(separator: "\n")
+        let variables: [String: String] = container.variables
+        let given: Substring? = arguments.firstMatch(of: #/--requirepass\s+["']?([^\s"']+)/#)?.1
+        // A shell may expand it.
+        password =
+            given.map { variables[$0.filter { !"${}".contains($0) }] ?? String($0) }
+            ?? ["REDIS_PASSWORD", "VALKEY_PASSWORD"].firstNonNil { variables[$0] } ?? ""
+        (place, client) = (docker.place(container.id, named: container.service), server.program.replacing("-server", with: "-cli"))
+        guard server.program != "memcached", let directory = saved(Directory(path: server.directory)) else { return }
+        let answer: String? = try? await ask("cli config get save; cli config get appendonly; cli config get dbfilename; cli info commandstats")
+        let file: Substring? = answer?.firstMatch(of: #/(?m)^dbfilename\n(.+)/#)?.1
+        let settings: String = file == nil ? arguments : answer ?? ""
+        if settings.contains(#/appendonly\s+["']?yes/#) {
+            let isChanged: Bool =
+                settings.contains("cmdstat_config|set:") && !settings.contains(#/cmdstat_config\|rewrite:.*failed_calls=0/#)
+            coverage = isChanged ? .none(.reconfigured) : .files
+        } else if settings.contains(#/(?m)save\s(""|''|$)/#) {
+            coverage = .none(.noPersistence)
+        } else {
+            coverage = file.map { .snapshot(directory.appending(String($0))) } ?? .unknown
+        }
     }
 
-    /// Why it must keep running; `nil` if it saves its data to one of these paths in the container when it stops.
-    func risk(savedPaths: [Directory], _ docker: Docker) async -> Risk? {
-        guard server.program != "memcached", Directory(path: server.directory).isWithin(savedPaths) else {
-            return .noVolume
+    var snapshotFile: Directory? { if case .snapshot(let file) = coverage { file } else { nil } }
+
+    /// Makes it fork at the cut, and returns when that snapshot is in its file.
+    func snapshot(at cut: Cut) async throws(PortError) {
+        try await cut.awaitFiles()
+        try await ask("settle")
+        try await cut.awaitHold()
+        try await ask("until cli bgsave | grep -q 'saving started'; do cli info persistence | grep -q '_in_progress:1' || exit 1; sleep 0.02; done")
+        cut.reach(.fixed)
+        guard try await ask("settle; cli info persistence").contains("rdb_last_bgsave_status:ok") else {
+            throw place.refusal("BGSAVE has failed; see its log")
         }
-        let settings: String = await settings(docker)
-        let appends: Bool = settings.contains(#/appendonly\s+["']?yes/#)
-        if !appends, settings.contains(#/(?m)save\s(""|''|$)/#) { return .noPersistence }
-        if settings.contains("cmdstat_config|set:"), !settings.contains(#/cmdstat_config\|rewrite:.*failed_calls=0/#) {
-            return .reconfigured
-        }
-        return isBehindShell && !appends ? .shell : nil
     }
 
-    /// With a password, only its command line is known.
-    private func settings(_ docker: Docker) async -> String {
-        let client: String = server.program.replacing("-server", with: "-cli")
-        let script: String = #""$0" config get save && "$0" config get appendonly && "$0" info commandstats"#
-        let answer: String? = try? await docker.run(
-            ["exec", container.id, "sh", "-c", script, client],
-            within: .seconds(10)
-        )
-        if let answer, answer.hasPrefix("save") { return answer }
-        return container.json.strings("Args").joined(separator: "\n")
+    @discardableResult
+    private func ask(_ commands: String) async throws(PortError) -> String {
+        let prelude: String = """
+            IFS= read -r password; [ -z "$password" ] || export REDISCLI_AUTH="$password"; client=$1
+            cli() { "$client" "$@" 2>/dev/null; }
+            settle() { while cli info persistence | grep -q rdb_bgsave_in_progress:1; do sleep 0.05; done; }
+            """
+        return try await (coverage == .none(.noVolume) ? place : place.patient).script("\(prelude)\n\(commands)", client, input: "\(password)\n")
     }
 
     private static let shells: Set<String> = ["sh", "ash", "dash", "bash"]

@@ -5,7 +5,7 @@ import Ports
 
 extension Discovery {
     /// A container keeps what it mounted at its start, even if that path is then replaced, unmounted or mounted over on the
-    /// host (moby/moby issue 15793). A backup saves the host's version, and its restart hands that to the container.
+    /// host (moby/moby issue 15793). A backup saves the host's version.
     ///
     /// - Returns: a warning for each such path.
     /// - Throws: if a container may have written data there.
@@ -28,7 +28,7 @@ extension Discovery {
                             "put the original back, or pause writes, copy \(own) there and restart \(service.name); if it only reads that path, mount it with :ro"
                         throw PortError(.rejected, "\(finding), so a backup would lack the data in use; \(remedy)")
                     }
-                    warnings.append("\(finding); the backup has the new version, which a restart applies")
+                    warnings.append("\(finding); the backup has the new version")
                 }
             }
         }

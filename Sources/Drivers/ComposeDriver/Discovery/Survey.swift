@@ -7,6 +7,18 @@ import Host
 import Ports
 
 extension ComposeBackups {
+    /// Those that have a container.
+    package static func projects(environment: [String: String]) async throws(PortError) -> [ComposeDefinition] {
+        let all: [Container] = try await Docker(environment: environment).containers(labelled: Container.directoryLabel)
+            .filter { $0.label(ApplicationCopy.labelKey).isEmpty }
+        return Dictionary(grouping: all, by: \.project).sorted { $0.key < $1.key }.map { name, own in
+            let directory: Directory = own.map(\.directory).first(where: \.exists) ?? own[0].directory
+            var definition = ComposeDefinition(directory: directory.path)
+            if all.contains(where: { $0.directory == directory && $0.project != name }) { definition.project = name }
+            return definition
+        }
+    }
+
     /// Runs the discovery of a backup, and changes nothing.
     package static func survey(_ definition: ComposeDefinition, named name: BackupName, environment: [String: String])
         async throws(PortError) -> ComposeSurvey
@@ -30,7 +42,14 @@ extension ComposeBackups {
         survey.sharedPaths =
             manifest.savedStores.map(\.path.path)
             + manifest.deployment.services.compactMap { $0.model[["build", "context"]]?.string }
-        survey.items = try await found.serviceItems + manifest.storeItems()
+        survey.items = try await found.serviceItems + manifest.storeItems(hold: found.hold)
+        survey.frozenBytes = await found.frozenBytes()
+        var logs: [String] = []
+        for database in manifest.databases {
+            guard let obstacle = try await (found.server(of: database) as? any OnlineEngine)?.logObstacle() else { continue }
+            logs.append("\(database.service) can be restored only to the time of a backup: \(obstacle)")
+        }
+        survey.hasLog = !manifest.databases.isEmpty && manifest.coldCopies.isEmpty && logs.isEmpty
         for path in site.excludedPaths(in: manifest.deployment).unique
         where !manifest.stores.contains(where: { $0.path == path }) {
             survey.items.append(
@@ -42,7 +61,7 @@ extension ComposeBackups {
                 )
             )
         }
-        survey.warnings = found.gaps.map { $0.finding(in: name.rawValue).text } + found.notes
+        survey.warnings = found.gaps.map { $0.finding(in: name.rawValue).text } + found.notes + logs
         survey.warnings += manifest.warnings + model.untested.map { "not tested by drills: \($0)" }
         survey.warnings += try found.staleMountWarnings()
         for service in tested where !service.isDatabase {
@@ -71,26 +90,37 @@ extension ComposeSite {
 }
 
 extension Discovery {
+    /// The size of the databases that are copied as files.
+    fileprivate func frozenBytes() async -> UInt64 {
+        var files: [Directory] = manifest.deployment.services.filter { manifest.coldCopies[$0.name] != nil }
+            .flatMap(\.mounts).filter { !$0.isReadOnly && manifest.store(of: $0)?.omission == nil }.map(\.source)
+        for store in manifest.savedStores { files += (try? await SQLiteFiles(in: store.path).find()) ?? [] }
+        var total: UInt64 = 0
+        for file in files.outermost where !file.isWithin(manifest.omitted) { total += await file.usedBytes() ?? 0 }
+        return total
+    }
+
     fileprivate var serviceItems: [ComposeSurvey.Item] {
         manifest.deployment.services.map { (service: Deployment.Service) -> ComposeSurvey.Item in
-            var state: String = service.isIdle ? "not running" : "stopped during a backup"
+            var state: String = hold == .stop ? "stopped during a backup" : "frozen for an instant"
             if keptRunning.contains(service.name) { state = "keeps running" }
+            if !project.containers(of: service.name).contains(where: \.isRunning) { state = "not running" }
             return ComposeSurvey.Item("service", service.name, method: "image saved; \(state)")
         }
     }
 }
 
 extension Manifest {
-    fileprivate func storeItems() async throws(PortError) -> [ComposeSurvey.Item] {
+    fileprivate func storeItems(hold: Discovery.Hold) async throws(PortError) -> [ComposeSurvey.Item] {
         var items: [ComposeSurvey.Item] = []
-        for dump in dumps {
-            let method: String = "\(dump.engine.type.title) dump"
-            items.append(
-                ComposeSurvey.Item("database", dump.service, bytes: await dump.data.usedBytes(), method: method)
-            )
+        for (databases, kind) in [(dumps, "dump"), (hotCopies ?? [], "base backup and WAL")] {
+            for database in databases {
+                let method: String = "\(database.engine.type.title) \(kind)"
+                items.append(ComposeSurvey.Item("database", database.service, bytes: await database.data.usedBytes(), method: method))
+            }
         }
         for (service, reason) in coldCopies.sorted(by: { $0.key < $1.key }) {
-            items.append(ComposeSurvey.Item("database", service, method: "stopped and copied, because \(reason)"))
+            items.append(ComposeSurvey.Item("database", service, method: "\(hold == .stop ? "stopped" : "frozen") and copied, because \(reason)"))
         }
         for store in stores {
             let kind: String = store.isDirectory ? "mount" : "file"
@@ -98,7 +128,7 @@ extension Manifest {
                 items.append(ComposeSurvey.Item(kind, store.label, method: "left out: \(omission.reason)"))
                 continue
             }
-            let dump: Dump? = dumps.first { store.path.contains($0.data) }
+            let dump: Database? = dumps.first { store.path.contains($0.data) }
             let method: String = dump.map { "copied, except what the dump of \($0.service) holds" } ?? "copied"
             items.append(ComposeSurvey.Item(kind, store.label, bytes: await store.path.usedBytes(), method: method))
             for file in try await SQLiteFiles(in: store.path).find() where !file.isWithin(omitted) {
@@ -132,13 +162,10 @@ extension Manifest.Store.Omission {
 
 extension LiveProject {
     fileprivate func objection(to check: ComposeDefinition.Check, among tested: [Deployment.Service]) async -> String? {
-        guard let (service, port) = check.target(among: tested),
-            let container = containers(of: service).first(where: \.isRunning)
+        guard let page = check.page(among: tested), let container = containers(of: page.service).first(where: \.isRunning)
         else {
-            return "no service that drills start publishes the port of \(check.url); use http://SERVICE:PORT/PATH"
+            return "no running service that drills start publishes the port of \(check.url); use http://SERVICE:PORT/PATH"
         }
-        do throws(PortError) { return try await check.mismatch(in: container, port: port, seconds: 10) } catch {
-            return error.message
-        }
+        return await page.objection(in: container)
     }
 }

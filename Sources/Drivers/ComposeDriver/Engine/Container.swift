@@ -37,6 +37,8 @@ struct Container: Sendable {
     var hasFailed: Bool { ![0, 137, 143].contains(exitCode) || json[["State", "OOMKilled"]] == true }
     var wasKilled: Bool { exitCode == 137 }
     var pid: Int { json[["State", "Pid"]]?.int ?? 0 }
+    /// Where this host reaches its files while it runs.
+    var root: Directory { Directory(path: "/proc/\(pid)/root") }
     var startedAt: String { json.text("State", "StartedAt") }
 
     func label(_ key: String) -> String { json.text("Config", "Labels", key) }
@@ -101,7 +103,7 @@ struct Container: Sendable {
 
     /// All but an init, ordered by PID.
     var processes: [Process] {
-        let table = Directory(path: "/proc/\(pid)/root/proc")
+        let table: Directory = root.appending("proc")
         return ((try? table.entries()) ?? []).compactMap { Int($0) }.sorted().compactMap { (number: Int) -> Process? in
             guard let server = ServerProcess(at: table.appending("\(number)")),
                 !["docker-init", "tini", "dumb-init"].contains(server.program),
@@ -118,13 +120,13 @@ struct Container: Sendable {
     /// Whether it runs a database server, which acts only on its clients' requests.
     var isStore: Bool {
         guard let program = mainProcess?.program else { return false }
-        return Dump.Engine(program: program) != nil
+        return Database.Engine(program: program) != nil
             || ["redis", "valkey", "clickhouse"].contains(where: program.hasPrefix)
     }
 
     /// Where this host reaches a path inside it; `nil` if a symbolic link is on the way, which the host would resolve wrongly.
     func path(_ inner: Directory) -> Directory? {
-        var path = Directory(path: "/proc/\(pid)/root")
+        var path: Directory = root
         for name in inner.path.pathSegments {
             path = path.appending(String(name))
             guard path.isDirectory || path.isFile else { return nil }

@@ -1,4 +1,3 @@
-import AgentState
 import Domain
 import Driver
 import FileDriver
@@ -37,6 +36,8 @@ struct ApplicationCopy: Sendable {
     /// Its containers and networks have this label, and nothing else does.
     var label: String { "\(Self.labelKey)=\(id)" }
 
+    var isDrill: Bool { context.isTest || context.isDrill }
+
     func record() throws(PortError) -> Record {
         guard let record = file.read(Record.self) else {
             throw PortError(.rejected, "\(file) is missing or damaged; restore again, under another name")
@@ -46,8 +47,8 @@ struct ApplicationCopy: Sendable {
 
     func store(_ record: Record) throws(PortError) { try file.write(record) }
 
-    /// Takes nothing from the live project.
-    func restore(_ backup: StoredBackup, _ request: RestoreRequest) async throws(PortError) -> Record {
+    /// Takes no data from the live project. The `next` backup rolls it forward to the time that the request reaches.
+    func restore(_ backup: StoredBackup, continuedBy next: StoredBackup?, _ request: RestoreRequest) async throws(PortError) -> Record {
         let (engine, manifest): (Docker.Engine, Manifest) = try await (site.docker.engine(), backup.manifest())
         guard manifest.architecture == engine.architecture else {
             throw PortError(
@@ -55,20 +56,15 @@ struct ApplicationCopy: Sendable {
                 "its images are for \(manifest.architecture); restore it on a host of that architecture"
             )
         }
-        let project: Directory = manifest.deployment.directory
-        guard Directory(resolving: project.path) == Directory(resolving: site.definition.directory.path) else {
-            throw PortError(
-                .rejected,
-                "it is a backup of \(project); set \(site.setting).directory to that, or link it there"
-            )
-        }
+        let relocation: Relocation? = try await Relocation(of: manifest.deployment, on: site)
         let preserved: [Directory] = site.ownPaths + site.excludedPaths(in: manifest.deployment)
         let staging = Staging(
             manifest,
             engineRoot: engine.root,
             label: "\(context.copy)-\(id)",
             preserving: preserved,
-            isDrill: context.isTest
+            isDrill: context.isTest,
+            after: relocation
         )
         if !context.isTest,
             let kept = staging.areas.first(where: { $0.appending(Staging.Tree.original.rawValue).exists })
@@ -82,90 +78,28 @@ struct ApplicationCopy: Sendable {
             try DurableFile.createDirectory(area.path)
             try area.removeDefaultACL()
         }
-        let planned: Record = record
-        async let extraction: PortError? = failure { () async throws(PortError) in try await extract(backup, planned) }
-        for image in manifest.images {
-            if !context.isTest, await site.docker.imageID(image) != nil { continue }
-            let loaded: String = try await backup.loadImage(image, into: site.docker)
-            for (index, service) in manifest.deployment.services.enumerated() where service.image == image {
-                record.manifest.deployment.services[index].image = loaded
-            }
+        var continuation: CopyExtraction.Continuation?
+        if let next {
+            continuation = .init(backup: next, manifest: try await next.manifest(), end: request.selection.reaches)
         }
-        let tables: [String: [String: UInt64]] = try await loadDumps(backup, record, request)
-        if let failure = await extraction { throw failure }
-        for dump in manifest.dumps {
-            try await dump.merge(
-                staging.place(of: dump.data, in: .loading),
-                into: staging.place(of: dump.data, in: .copy)
-            )
+        let (images, tables): ([String: String], [String: [String: UInt64]]) = try await CopyExtraction(
+            copy: self,
+            backup: backup,
+            manifest: manifest,
+            staging: staging,
+            continuation: continuation,
+            request: request
+        ).run()
+        for (index, service) in manifest.deployment.services.enumerated() {
+            record.manifest.deployment.services[index].image = images[service.image] ?? service.image
         }
+        record.manifest.deployment.otherImages = manifest.deployment.otherImages?.mapValues { images[$0] ?? $0 }
+        relocation?.apply(to: &record.manifest.deployment)
         record.profile = try await manifest.profile(tables: tables) { staging.place(of: $0, in: .copy) }
         record.inactive = staging.contents(of: .copy)
         try await staging.sync()
         try store(record)
         return record
-    }
-
-    /// `async let` loses the type of an error.
-    private func failure(of work: @Sendable () async throws(PortError) -> Void) async -> PortError? {
-        do throws(PortError) { try await work() } catch { return error }
-        return nil
-    }
-
-    private func extract(_ backup: StoredBackup, _ record: Record) async throws(PortError) {
-        context.print("extracting the files")
-        for area in record.staging.areas {
-            for snapshot in record.manifest.snapshots {
-                let paths: [Directory] = record.staging.roots.filter { $0.area == area }.map(\.source).filter(
-                    snapshot.paths.contains
-                )
-                guard !paths.isEmpty else { continue }
-                let (space, tree): (FreeSpace, Directory) = (
-                    FreeSpace(path: area.path), area.appending(Staging.Tree.copy.rawValue)
-                )
-                try space.require(paths == snapshot.paths ? Int64(clamping: snapshot.bytes) : 0)
-                try await space.bound { () async throws(PortError) in
-                    try await backup.extract(paths, of: snapshot, into: tree, cache: area.appending("cache"))
-                }
-            }
-            try await backup.applySQLiteCopies(
-                to: area.appending(Staging.Tree.copy.rawValue),
-                using: area.appending("sqlite"),
-                cache: area.appending("cache")
-            )
-            try await area.appending("cache").remove()
-        }
-        for store in record.manifest.savedStores {
-            let place: Directory = record.staging.place(of: store.path, in: .copy)
-            // A symbolic link could lead to production.
-            guard place.exists, Directory(resolving: place.path) == place else {
-                throw PortError(.damaged, "it lacks \(store.label)")
-            }
-        }
-    }
-
-    private func loadDumps(_ backup: StoredBackup, _ record: Record, _ request: RestoreRequest) async throws(PortError)
-        -> [String: [String: UInt64]]
-    {
-        var tables: [String: [String: UInt64]] = [:]
-        for service in record.manifest.deployment.services {
-            guard let dump = record.manifest.dumps.first(where: { $0.service == service.name }) else { continue }
-            context.print("loading the dump of \(service.name)")
-            let data: Directory = record.staging.place(of: dump.data, in: .loading)
-            tables[service.name] = try await FreeSpace(path: data.nearestExisting.path).bound {
-                () async throws(PortError) in
-                let (counts, findings): Dump.Loaded = try await dump.load(
-                    into: data,
-                    image: service.image,
-                    from: backup,
-                    site.docker,
-                    label: label
-                ) { request.ignores("\(service.name):\($0)") }
-                findings.bounded.forEach(context.report)
-                return counts
-            }
-        }
-        return tables
     }
 
     /// Removes its containers, networks and overlays. It finds them by Holdfast's own label, never by a project's name.
@@ -202,10 +136,4 @@ struct ApplicationCopy: Sendable {
     private var file: Directory { directory.appending("record.json") }
 
     static let labelKey: String = "holdfast.copy"
-}
-
-extension ComposeSite {
-    func state(in directories: AgentDirectories) -> Directory {
-        Directory(path: "\(directories.restores)/\(name).compose")
-    }
 }

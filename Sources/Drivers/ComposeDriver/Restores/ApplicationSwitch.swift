@@ -77,21 +77,26 @@ struct ApplicationSwitch: Sendable {
             try link.parent.createAll(like: Directory(path: "/"))
             try await BackupTool.run("ln", "--symbolic", "--no-target-directory", "--", mount.source.path, link.path)
         }
+        // The next backup may find no container, or a check that no longer leads anywhere.
+        try site.lastManifest(in: copy.context.directories).write(record.manifest)
+        let pages: [Manifest.Page] = record.manifest.pages(or: site.definition.checks)
+        var summary: String?
         do throws(PortError) {
-            try await start(deployment, place: staging.production(of:)).awaitChecks(site.definition.checks ?? [])
+            let sidecars: [String] = record.manifest.sidecars(besides: pages)
+            _ = try await start(deployment, dispensable: sidecars, place: staging.production(of:)).request(pages)
+            await warnOfNewerImages(than: deployment)
         } catch {
             guard isLenient, copy.context.interruption == nil else { throw error }
-            return outputs(keeping: .original, "the copy is in production, but does not work: \(error.message)")
+            summary = "the copy is in production, but does not work: \(error.message)"
         }
-        await warnOfNewerImages(than: deployment)
-        return outputs(keeping: .original)
+        return outputs(keeping: .original, summary)
     }
 
     /// Compose does not name the files behind `include` and `extends`, so a switch cannot replace them.
     private func warnOfNewerImages(than deployment: Deployment) async {
-        guard let model = try? await LiveProject(site.definition, docker).model() else { return }
+        guard let model = try? await live().model() else { return }
         for service in deployment.services {
-            guard let image = service.model["image"]?.string, model.text("services", service.name, "image") != image
+            guard let image = service.model["image"]?.string, model[["services", service.name, "image"]]?.string ?? image != image
             else { continue }
             copy.context.print("warning: before docker compose up, set the image of \(service.name) back to \(image)")
         }
@@ -124,31 +129,31 @@ struct ApplicationSwitch: Sendable {
 
     private func outputs(keeping tree: Staging.Tree, _ summary: String? = nil) -> [String: String] {
         let kept: [Directory] = record.staging.areas.map { $0.appending(tree.rawValue) }.filter(\.exists)
-        return ["kept": kept.map(\.path).joined(separator: ", "), "summary": summary].compactMapValues(\.self)
+        let running: Deployment? = tree == .original ? record.manifest.deployment : record.before?.deployment
+        let page: Manifest.Page? = record.manifest.pages(or: site.definition.checks).first
+        let url: String? = running.flatMap { page?.url(in: $0) } ?? site.definition.checks?.first?.url
+        return ["kept": kept.map(\.path).joined(separator: ", "), "summary": summary, "url": url].compactMapValues(\.self)
+    }
+
+    private func live() async throws(PortError) -> LiveProject {
+        try await LiveProject(site.definition, docker, former: record.manifest.deployment)
     }
 
     private func current() async throws(PortError) -> ApplicationCopy.Before {
-        let (live, restored): (LiveProject, Deployment) = (
-            try await LiveProject(site.definition, docker), record.manifest.deployment
-        )
+        let (live, restored): (LiveProject, Deployment) = (try await live(), record.manifest.deployment)
         let hadFiles: Bool = restored.files.allSatisfy { Directory(path: $0).exists }
         guard !live.containers.isEmpty else { return ApplicationCopy.Before(deployment: nil, hadFiles: hadFiles) }
-        // The Compose file may be what was lost, or may not have every running service.
-        var model: JSON = (try? await live.model()) ?? restored.model
-        for service in restored.services
-        where model[["services", service.name]] == nil && !live.containers(of: service.name).isEmpty {
-            model.set("services", service.name, service.model)
-            for kind in ["networks", "volumes", "secrets", "configs"] where restored.model[kind] != nil {
-                model.set(kind, .object(restored.model.entries(kind).merging(model.entries(kind)) { $1 }))
-            }
+        for container in live.containers where container.isRunning && restored.service(named: container.service) == nil {
+            copy.context.print("warning: \(container.name) is not in the backup, so it is removed; an undo recreates it")
         }
-        for container in live.containers
-        where container.isRunning && !restored.services.contains(where: { $0.name == container.service }) {
-            let undo: String = model[["services", container.service]] == nil ? "cannot recreate" : "recreates"
-            copy.context.print("warning: \(container.name) is not in the backup, so it is removed; an undo \(undo) it")
-        }
-        let paused: String = ServicePause(site, in: copy.context.directories).stopped
-        let deployment: Deployment = try await live.deployment(model, paused: paused)
+        // The Compose file may be what was lost.
+        let deployment: Deployment = try await ProjectDescription(
+            of: live,
+            model: try? await live.model(),
+            after: restored,
+            paused: ServicePause(site, in: copy.context.directories).stopped,
+            presumesStarted: false
+        ).deployment
         return ApplicationCopy.Before(deployment: deployment, hadFiles: hadFiles)
     }
 
@@ -209,9 +214,10 @@ struct ApplicationSwitch: Sendable {
 
     /// Their volumes stay. The end of their logs is saved, and their own file systems are kept as images.
     private func removeContainers() async throws(PortError) {
-        let containers: [Container] = try await LiveProject(site.definition, docker).containers
+        let containers: [Container] = try await live().containers
         guard !containers.isEmpty else { return }
         copy.context.print("stopping the application")
+        try await ServiceFreeze(site, in: copy.context.directories).thaw()
         try await docker.stop(containers)
         for container in containers {
             let logs: [String] = docker.command(["logs", "--timestamps", "--tail=10000", container.id]).arguments
@@ -263,7 +269,7 @@ struct ApplicationSwitch: Sendable {
         }
     }
 
-    private func start(_ deployment: Deployment, place: (Directory) -> Directory) async throws(PortError)
+    private func start(_ deployment: Deployment, dispensable: [String] = [], place: (Directory) -> Directory) async throws(PortError)
         -> GeneratedProject
     {
         copy.context.print("starting the application")
@@ -281,11 +287,11 @@ struct ApplicationSwitch: Sendable {
                     "warning: this host lacks \(path), so \(service.name) starts without it; correct the Compose file"
                 )
             }
-            let name: String = service.model["image"]?.string ?? "\(deployment.name)-\(service.name)"
+            let name: String = deployment.imageName(of: service)
             let tagged: String? = await docker.imageID(name)
             if tagged == nil {
-                // A digest cannot be assigned.
-                guard !name.contains("sha256:") else { continue }
+                // A digest cannot be assigned, and a name that had moved on belongs to another version.
+                guard !name.contains("sha256:"), service.hasLostTag != true else { continue }
                 try await docker.run(["tag", service.image, name])
             } else if tagged != service.image {
                 copy.context.print(
@@ -295,17 +301,22 @@ struct ApplicationSwitch: Sendable {
             }
             names[service.name] = name
         }
-        let project: GeneratedProject = try project(deployment, images: names, place: place)
+        var tagged: [String] = []
+        for (name, id) in deployment.otherImages ?? [:] {
+            if await docker.imageID(name) == nil { _ = try? await docker.run(["tag", id, name]) }
+            if await docker.imageID(name) == id { tagged.append(name) }
+        }
+        let project: GeneratedProject = try project(deployment, images: names, tagged: tagged, place: place)
         try await project.compose(["create"])
-        try await project.start()
+        for fault in try await project.start(dispensable: dispensable) { copy.context.print("warning: \(fault)") }
         return project
     }
 
-    private func project(_ deployment: Deployment, images: [String: String], place: (Directory) -> Directory)
+    private func project(_ deployment: Deployment, images: [String: String], tagged: [String] = [], place: (Directory) -> Directory)
         throws(PortError)
         -> GeneratedProject
     {
-        let model: JSON = deployment.productionModel(images: images, place: place)
+        let model: JSON = deployment.productionModel(images: images, tagged: tagged, place: place)
         return try GeneratedProject(
             model,
             in: deployment.directory,

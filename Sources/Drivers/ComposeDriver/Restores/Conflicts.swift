@@ -11,9 +11,8 @@ extension ComposeSite {
         let directory = Directory(resolving: definition.directory.path)
         let names: [String] = deployment.services.map { $0.model.text("container_name") }
         let published: [JSON] = deployment.services.filter { !$0.isIdle }.flatMap { $0.model.items("ports") }
-        func isOwn(_ one: Container) -> Bool {
-            one.directory == directory && one.project == definition.project ?? one.project
-        }
+        let own: [String] = try await LiveProject(definition, docker, former: deployment).containers.map(\.id)
+        func isOwn(_ one: Container) -> Bool { own.contains(one.id) }
         let all: [Container] = try await docker.containers()
         for other in all where other.label(ApplicationCopy.labelKey).isEmpty && !isOwn(other) {
             if names.contains(other.name)

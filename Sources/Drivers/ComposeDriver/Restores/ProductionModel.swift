@@ -7,9 +7,10 @@ extension Deployment {
     ///
     /// - Parameters:
     ///   - images: by service, a tag of its recorded image. Otherwise the ID is used.
+    ///   - tagged: the names of other images that are known to be right. Otherwise the ID is used.
     ///   - place: where a recorded path is on this host.
     /// - Returns: the file.
-    func productionModel(images: [String: String], place: (Directory) -> Directory) -> JSON {
+    func productionModel(images: [String: String], tagged: [String] = [], place: (Directory) -> Directory) -> JSON {
         var result: JSON = model
         result.set("name", .text(name))
         let secrets: [Directory] = ["secrets", "configs"].flatMap { model.entries($0).values }.compactMap {
@@ -19,6 +20,7 @@ extension Deployment {
             var own: JSON = service.model(among: services.filter { !$0.isIdle })
             for key in ["build", "develop", "env_file", "label_file", "profiles", "volumes_from"] { own.set(key, nil) }
             own.set("image", .text(images[service.name] ?? service.image))
+            pinImages(in: &own, except: tagged)
             own.set("labels", Self.filesLabel, .text(files.joined(separator: ",")))
             own.set("labels", Self.environmentFilesLabel, .text(environmentFiles.joined(separator: ",")))
             let foreign: Set<String> = Set(service.hostAddresses).subtracting(HostAddresses.all)
@@ -50,6 +52,18 @@ extension Deployment {
         }
         return result
     }
+
+    /// Replaces the names of a service's ``Service/auxiliaryImages`` with their IDs, because a name may have moved on.
+    func pinImages(in service: inout JSON, except tagged: [String] = []) {
+        for (key, field) in ["volumes": "source", "pre_start": "image"] where service[key] != nil {
+            let entries: [JSON] = service.items(key).map { (declared: JSON) -> JSON in
+                var entry: JSON = declared
+                if let id = otherImages?[entry.text(field)], !tagged.contains(entry.text(field)) { entry.set(field, .text(id)) }
+                return entry
+            }
+            service.set(key, .list(entries))
+        }
+    }
 }
 
 extension Deployment.Mount {
@@ -61,12 +75,12 @@ extension Deployment.Mount {
 }
 
 extension Deployment.Service {
-    /// Its model without persistent mounts, and without dependencies on services that are not started.
+    /// Its model without volumes and bind mounts, and without dependencies on services that are not started.
     func model(among started: [Deployment.Service]) -> JSON {
         let names: [String] = started.map(\.name)
         var own: JSON = model
         own.set("pull_policy", "never")
-        own.set("volumes", .list(model.items("volumes").filter { $0["type"] == "tmpfs" }))
+        own.set("volumes", .list(model.items("volumes").filter { !["bind", "volume"].contains($0.text("type")) }))
         own.set("depends_on", .object(model.entries("depends_on").filter { names.contains($0.key) }))
         own.set(
             "links",

@@ -16,12 +16,14 @@ struct Staging: Codable, Sendable {
         case rehearsal
         /// Receives the dumps while the files are being extracted.
         case loading
+        /// The next backup, for a restore to a time before it.
+        case later
     }
 
     /// A path of a snapshot.
     struct Root: Codable, Sendable {
         let source: Directory
-        /// Differs if this host has another data root, or a symbolic link there.
+        /// Differs if the project has moved, or if this host has another data root or a symbolic link there.
         var production: Directory
         /// The root of production's file system.
         let top: Directory
@@ -42,11 +44,14 @@ struct Staging: Codable, Sendable {
         engineRoot: Directory,
         label: String,
         preserving paths: [Directory],
-        isDrill: Bool = false
+        isDrill: Bool = false,
+        after relocation: Relocation? = nil
     ) {
         roots = manifest.snapshots.flatMap(\.paths).map { source in
             let volume: String? = manifest.deployment.volumes.first { $0.value.path == source && !$0.value.isBind }?.key
-            let production = Directory(resolving: volume.map { "\(engineRoot)/volumes/\($0)/_data" } ?? source.path)
+            let present: Directory =
+                volume.map { engineRoot.appending("volumes/\(relocation?.name($0) ?? $0)/_data") } ?? relocation?.path(source) ?? source
+            let production = Directory(resolving: present.path)
             var top: Directory = production.nearestExisting
             while top.path != "/", top.parent.fileSystem == top.fileSystem { top = top.parent }
             // A container would see a copy inside the mount point that it uses, which only a switch justifies.

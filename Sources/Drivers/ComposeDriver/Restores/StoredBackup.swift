@@ -52,6 +52,13 @@ struct StoredBackup: Sendable {
         _ = try await BackupTool(command, errorCodes: [1: .rejected]).output(atMost: 0)
     }
 
+    /// Restores the ``Manifest/spool`` below the target, and returns where that is.
+    func extractSpool(of manifest: Manifest, into target: Directory) async throws(PortError) -> Directory {
+        guard let spool = manifest.spool else { return target }
+        try await extract([spool], of: Manifest.Snapshot(paths: [spool]), into: target, cache: target.appending("cache"))
+        return target.appending(spool.path)
+    }
+
     /// Gives the extracted SQLite databases the content of their consistent copies, if the backup has any.
     func applySQLiteCopies(to tree: Directory, using scratch: Directory, cache: Directory) async throws(PortError) {
         for place in SQLiteCopies.places(in: backup) {

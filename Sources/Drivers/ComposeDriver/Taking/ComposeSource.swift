@@ -1,3 +1,4 @@
+import AgentFile
 import CDriverScripts
 import Domain
 import Driver
@@ -6,7 +7,7 @@ import FileDriver
 import Host
 import Ports
 
-/// Takes a backup of a whole application. Its dumps and files agree, because nothing but the databases runs meanwhile.
+/// Takes a backup of a whole application: its images, its data, and what describes and verifies it.
 struct ComposeSource: ResticSource {
     let site: ComposeSite
     let restic: Restic
@@ -19,6 +20,7 @@ struct ComposeSource: ResticSource {
     func isStandby() -> Bool { false }
 
     func resumeProduction(_ context: StepContext) async throws(PortError) {
+        try await ServiceFreeze(site, in: context.directories).thaw()
         try await ServicePause(site, in: context.directories).resume()
     }
 
@@ -31,148 +33,109 @@ struct ComposeSource: ResticSource {
     }
 
     private func write(to writer: ResticWriter, _ context: StepContext) async throws(PortError) -> [String: String] {
-        let found: Discovery = try await Discovery(of: site)
-        let mounts = ExpectedMounts(of: found.manifest.snapshots.flatMap(\.paths), omitting: found.manifest.omitted)
-        var facts: [String: String] = try await mounts.facts(for: site.name, in: restic)
-        // A recovery needs no registry, and restic stores each layer once.
-        for image in found.manifest.images {
-            let name: String = Manifest.fileName(ofImage: image)
-            let export = Command(
-                site.docker.prefix + ["bash", "-c", String(cString: script_compose_image), "bash", image]
-            )
-            try await writer.save(.output(of: export, named: name), isData: false)
-        }
-        var writers: [[Container]] = []
+        let file: Directory = site.lastManifest(in: context.directories)
+        let former: Manifest? = file.read()
         let isFinal: Bool = FinalBackup(of: site.name, in: context.directories).isRequested
-        if isFinal, let job = found.project.containers.first(where: { $0.isOneOff && $0.isRunning }) {
+        async let listing: Result<[ResticBackup], PortError> = Result { () async throws(PortError) in
+            try await restic.backups(of: site.name, within: CommandLimits.day)
+        }
+        let found: Discovery = try await Discovery(of: site, after: former, isFinal: isFinal)
+        if isFinal { try found.requireQuiescence() }
+        let previous: ResticBackup? = try await listing.get().last { $0.point != nil }
+        var facts: [String: String] = await ExpectedMounts(of: found.manifest.roots, omitting: found.manifest.omitted)
+            .facts(after: previous)
+        let missing: [String: String] = try await saveImages(of: found.manifest, to: writer, after: previous, context)
+        let (pages, failed): ([Manifest.Page], [CoverageGap]) = await request(pagesOf: found, after: former, context)
+        let taken: ApplicationCut.Taken = try await ApplicationCut(of: found, site, to: writer, context)
+            .take(continuing: previous.map(BackupChain.marks) ?? [:])
+        var manifest: Manifest = taken.manifest
+        (manifest.pages, manifest.missingImages) = (pages, missing.isEmpty ? nil : missing)
+        manifest.sqliteFiles = await sqliteFiles(in: manifest, after: former)
+        try file.write(manifest)
+        try await writer.save(.output(of: Command(["cat", file.path]), named: Manifest.fileName), isData: false)
+        let lost: [CoverageGap] = missing.sorted(by: <).map { id, name in
+            CoverageGap(kind: .image, service: manifest.deployment.services.first { $0.image == id }?.name ?? "its service", place: name)
+        }
+        let gaps: [CoverageGap] = failed + lost + found.gaps
+        for warning in manifest.warnings { context.print("warning: \(warning)") }
+        for note in found.notes { context.print(note) }
+        for gap in gaps { context.print("warning: \(gap.finding(in: site.name.rawValue).text)") }
+        facts.merge(taken.facts.merging(BackupChain.facts(of: taken, after: previous)) { $1 }) { $1 }
+        facts[CoverageGap.key] = CoverageGap.fact(for: gaps)
+        facts[StoredBackup.projectKey] = manifest.deployment.name
+        return facts
+    }
+
+    /// A recovery then needs no registry.
+    ///
+    /// - Returns: the ``Manifest/missingImages``.
+    private func saveImages(of manifest: Manifest, to writer: ResticWriter, after previous: ResticBackup?, _ context: StepContext)
+        async throws(PortError) -> [String: String]
+    {
+        var missing: [String: String] = [:]
+        for image in manifest.images {
+            let export = Command(site.docker.prefix + ["bash", "-c", String(cString: script_compose_image), "bash", image])
+            do throws(PortError) {
+                try await writer.share(outputOf: export, named: Manifest.fileName(ofImage: image), with: previous)
+            } catch {
+                if let interruption = context.interruption { throw interruption }
+                context.print(error.message)
+                let digest: String? = try? await site.docker.inspect("image", [image]).first?.strings("RepoDigests").first
+                missing[image] = digest ?? manifest.deployment.name(ofImage: image)
+            }
+        }
+        return missing
+    }
+
+    /// Finds where each check leads, and whether production passes it.
+    private func request(pagesOf found: Discovery, after former: Manifest?, _ context: StepContext) async
+        -> (pages: [Manifest.Page], failed: [CoverageGap])
+    {
+        let services: [Deployment.Service] = found.manifest.deployment.services.filter { !$0.isIdle }
+        var (pages, failed): ([Manifest.Page], [CoverageGap]) = ([], [])
+        for check in site.definition.checks ?? [] {
+            var page: Manifest.Page? = check.page(among: services)
+            if page == nil, let known = former?.pages?.first(where: { $0.check.url == check.url }),
+                services.contains(where: { $0.name == known.service })
+            {
+                page = Manifest.Page(check: check, service: known.service, port: known.port)
+                context.print("warning: no service publishes the port of \(check.url), so \(known.service) is asked instead; correct \(site.setting).checks")
+            }
+            var mismatch: String? = "no service publishes the port of \(check.url)"
+            if let own = page {
+                let container: Container? = found.project.containers(of: own.service).first(where: \.isRunning)
+                mismatch = if let container { await own.objection(in: container) } else { nil }
+                page?.hasPassed = container != nil && mismatch == nil
+            }
+            pages += [page].compactMap(\.self)
+            guard let mismatch else { continue }
+            context.print(mismatch)
+            failed.append(CoverageGap(kind: .page, service: page?.service ?? "checks", place: check.url))
+        }
+        return (pages, failed)
+    }
+
+    private func sqliteFiles(in manifest: Manifest, after former: Manifest?) async -> [Directory] {
+        var files: [Directory] = former?.sqliteFiles ?? []
+        for store in manifest.savedStores { files += (try? await SQLiteFiles(in: store.path).find()) ?? [] }
+        return files.unique.filter(\.isFile)
+    }
+}
+
+extension Discovery {
+    /// Refuses the final backup of a move if a write could follow it, or be missing from it.
+    fileprivate func requireQuiescence() throws(PortError) {
+        if let job = project.containers.first(where: { $0.isOneOff && $0.isRunning }) {
             throw PortError(.rejected, "\(job.name) could write after the final backup; wait for it, or stop it")
         }
-        if isFinal, let service = found.namespaceOwners.first {
+        if let service = namespaceOwners.first {
             throw PortError(
                 .rejected,
                 "\(service) could write after the final backup; stop the containers that share its namespace"
             )
         }
-        if isFinal,
-            let (service, risk) = found.memoryStores.first(where: { [.shell, .reconfigured].contains($0.value) })
-        {
-            throw PortError(.rejected, "the move would lose the last writes to \(service): \(risk.rawValue)")
+        if let service = memoryStores.filter({ $0.value.coverage == .none(.reconfigured) }).keys.min() {
+            throw PortError(.rejected, "the move would lose the last writes to \(service): \(MemoryStore.Risk.reconfigured.rawValue)")
         }
-        if site.definition.holdsServices || isFinal {
-            for snapshot in found.manifest.snapshots { try await writer.upload(part(snapshot, of: found.manifest)) }
-            writers = try await self.writers(of: found)
-            try await found.requireRestartable()
-        }
-        let staleMounts: [String] = try found.staleMountWarnings()
-        let restarts = RestartCheck(site, in: context.directories)
-        if !isFinal { try restarts.expect(Array(writers.joined())) }
-        let start: Instant = SystemTime().instant
-        let pause = ServicePause(site, in: context.directories)
-        var manifest: Manifest = found.manifest
-        if site.definition.holdsServices || isFinal {
-            manifest = try await pause.hold(writers) { (stopped: [Container]) async throws(PortError) -> Manifest in
-                var manifest: Manifest = try await save(found, to: writer)
-                manifest.warnings += stopped.filter(\.wasKilled).map(\.service).unique.map {
-                    "\($0) was killed, and lost any unsaved data; let it handle SIGTERM, or raise its stop_grace_period"
-                }
-                return manifest
-            }
-        } else {
-            let added: [String: String] = try await sqliteCopies(of: found.manifest, context).saving(
-                to: writer,
-                context
-            ) {
-                (copies: Directory?) async throws(PortError) in
-                if let copies { try await writer.save(.directory(copies.path)) }
-                manifest = try await save(found, to: writer)
-            }
-            facts.merge(added) { own, _ in own }
-        }
-        manifest.warnings += staleMounts
-        if !writers.joined().isEmpty {
-            let isUp: Bool = isFinal ? false : await restarts.wait(includingHealthChecks: false, context)
-            let downtime: String = (SystemTime().instant - start).rough
-            context.print("the services were stopped for \(downtime)")
-            context.output("downtime", downtime)
-            if isUp { await restarts.wait(includingHealthChecks: true, context) }
-        }
-        let file: Directory = site.state(in: context.directories).appending(Manifest.fileName)
-        manifest.sqliteFiles = await sqliteFiles(in: manifest, after: file)
-        try file.write(manifest)
-        try await writer.save(.output(of: Command(["cat", file.path]), named: Manifest.fileName), isData: false)
-        for warning in manifest.warnings { context.print("warning: \(warning)") }
-        for note in found.notes { context.print(note) }
-        for gap in found.gaps { context.print("warning: \(gap.finding(in: site.name.rawValue).text)") }
-        facts[CoverageGap.key] = CoverageGap.fact(for: found.gaps)
-        facts[StoredBackup.projectKey] = manifest.deployment.name
-        return facts
-    }
-
-    /// For services that keep running.
-    private func sqliteCopies(of manifest: Manifest, _ context: StepContext) -> SQLiteCopies {
-        let roots: [Directory] = manifest.snapshots.flatMap(\.paths)
-        return SQLiteCopies(
-            for: site.name,
-            of: roots,
-            omitting: manifest.omitted + roots.map { $0.appending(Staging.name) },
-            beside: Directory(resolving: manifest.deployment.directory.path),
-            or: context.directories,
-            ignoring: { _ in false }
-        )
-    }
-
-    private func sqliteFiles(in manifest: Manifest, after previous: Directory) async -> [Directory] {
-        var files: [Directory] = previous.read(Manifest.self)?.sqliteFiles ?? []
-        for store in manifest.savedStores { files += (try? await SQLiteFiles(in: store.path).find()) ?? [] }
-        return files.unique.filter(\.isFile)
-    }
-
-    /// The first pass may have taken hours.
-    private func writers(of found: Discovery) async throws(PortError) -> [[Container]] {
-        let now: LiveProject = try await LiveProject(site.definition, site.docker)
-        guard
-            now.containers.filter({ !$0.isOneOff }).map(\.id)
-                == found.project.containers.filter({ !$0.isOneOff }).map(\.id)
-        else {
-            throw PortError(.unavailable, "the application was redeployed during the backup; try again")
-        }
-        return found.manifest.deployment.tiers.map { tier in
-            tier.filter { !found.keptRunning.contains($0.name) }.flatMap { now.containers(of: $0.name) }.filter(
-                \.isRunning
-            )
-        }
-    }
-
-    private func save(_ found: Discovery, to writer: ResticWriter) async throws(PortError) -> Manifest {
-        var manifest: Manifest = found.manifest
-        for (index, dump) in manifest.dumps.enumerated() {
-            let server: any DumpEngine = try await dump.engine.server(in: found.container(of: dump), site.docker)
-            let record: DumpRecord = try await server.dump { program async throws(PortError) in
-                try await writer.save(.output(of: program, named: dump.fileName))
-            }
-            guard record.isConsistent else {
-                let remedy: String = "stop its other clients, or add it to \(site.setting).cold_copy"
-                throw PortError(
-                    .rejected,
-                    "\(dump.service) took writes during its dump, which has no snapshot; \(remedy)"
-                )
-            }
-            manifest.dumps[index].fingerprints = record.fingerprints?.text
-        }
-        for (index, snapshot) in manifest.snapshots.enumerated() {
-            manifest.snapshots[index].bytes = try await writer.save(part(snapshot, of: found.manifest))
-        }
-        return manifest
-    }
-
-    private func part(_ snapshot: Manifest.Snapshot, of manifest: Manifest) throws(PortError) -> ResticContent.Part {
-        var excluded: [Directory] =
-            manifest.omitted + manifest.snapshots.flatMap(\.paths).filter { !snapshot.paths.contains($0) }
-        for dump in manifest.dumps { excluded += try dump.replacedEntries(in: dump.data) }
-        // An excluded directory itself is saved, so that an empty host gets it with its owner.
-        let patterns: [String] = excluded.filter { $0.isWithin(snapshot.paths) }.map {
-            $0.path.escapedForGlob + ($0.isDirectory ? "/*" : "")
-        }
-        return .paths(snapshot.paths.map(\.path), excluding: patterns + [Staging.name])
     }
 }

@@ -35,37 +35,55 @@ struct GeneratedProject: Sendable {
         }
     }
 
-    /// Starts the created containers, databases first, and waits until all are ready and have stayed up for a moment.
-    func start() async throws(PortError) {
+    /// Starts the created containers, databases first, and waits until they are ready and have stayed up for a moment.
+    ///
+    /// - Returns: what is wrong with the `dispensable` services, which are not waited for.
+    @discardableResult
+    func start(dispensable: [String] = []) async throws(PortError) -> [String] {
         let databases: [Deployment.Service] = services.filter(\.isDatabase)
         for (group, isLast) in [(databases, false), (services, true)] where !group.isEmpty {
-            try await compose(["start", "--"] + group.map(\.name))
+            let needed: [Deployment.Service] = group.filter { !dispensable.contains($0.name) }
+            if !needed.isEmpty { try await compose(["start", "--"] + needed.map(\.name)) }
+            for service in group where dispensable.contains(service.name) { try? await compose(["start", "--", service.name]) }
             var (starts, since): ([String], Instant) = ([], SystemTime().instant)
             try await copy.context.wait(.container, within: limit) { () async throws(PortError) -> String? in
-                let all: [Container] = try await containers()
+                let all: [Container] = try await containers().filter { !dispensable.contains($0.service) }
                 if starts != all.map(\.startedAt) { (starts, since) = (all.map(\.startedAt), SystemTime().instant) }
-                for service in group {
+                for service in needed {
                     if let pending = try await pending(service, among: all, needsHealth: isLast) { return pending }
                 }
-                return isLast && SystemTime().instant < since + Self.settling
+                let isSilent: Bool = needed.contains { $0.listeningPorts.isEmpty && $0.model["healthcheck"] == nil }
+                return isLast && isSilent && SystemTime().instant < since + Self.settling
                     ? "waiting for the services to stay up" : nil
             }
         }
+        return try await containers().filter { dispensable.contains($0.service) && $0.status != "running" }.map {
+            "\($0.service), which has no data, is \($0.status) (exit code \($0.exitCode))"
+        }
     }
 
-    /// Each request is made in the network namespace of its service, so it cannot reach any other project.
-    func awaitChecks(_ checks: [ComposeDefinition.Check]) async throws(PortError) {
-        for check in checks {
-            guard let (service, port) = check.target(among: services) else {
-                throw PortError(
-                    .rejected,
-                    "no started service publishes the port of \(check.url); use http://SERVICE:PORT in \(copy.site.setting).checks"
+    /// Each request is made in the network namespace of its service, so it cannot reach any other project. A page that
+    /// production did not pass either fails only a drill.
+    ///
+    /// - Returns: the pages that have passed.
+    func request(_ pages: [Manifest.Page]) async throws(PortError) -> [Manifest.Page] {
+        var passed: [Manifest.Page] = []
+        for page in pages {
+            let isBinding: Bool = page.hasPassed || copy.isDrill
+            do throws(PortError) {
+                try await copy.context.wait(.container, within: isBinding ? limit : min(limit, .seconds(10))) {
+                    () async throws(PortError) -> String? in
+                    try await page.mismatch(in: container(of: page.service), seconds: 60)
+                }
+                passed.append(page)
+            } catch {
+                guard !isBinding, copy.context.interruption == nil else { throw error }
+                copy.context.print(
+                    "warning: \(error.message); production did not pass that check at this backup either, so restore an earlier one if it was damaged by then"
                 )
             }
-            try await copy.context.wait(.container, within: limit) { () async throws(PortError) -> String? in
-                try await check.mismatch(in: container(of: service), port: port, seconds: 60)
-            }
         }
+        return passed
     }
 
     /// A query of a plan is `SERVICE: COMMAND`.

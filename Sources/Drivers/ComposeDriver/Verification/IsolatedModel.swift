@@ -3,7 +3,7 @@ import FileDriver
 
 /// The Compose file of a copy that can reach neither production nor anything else (safety contract, 3.17).
 ///
-/// It is built from an allowlist, so a setting that Holdfast does not know is dropped.
+/// It is built from an allowlist, so it runs without a setting that Holdfast does not know. That is a finding.
 struct IsolatedModel {
     let services: [Deployment.Service]
     /// The other services, each with the reason.
@@ -45,9 +45,10 @@ struct IsolatedModel {
         for service in services {
             var own: JSON = .object(service.model(among: services).members.filter { Self.allowed.contains($0.key) })
             own.set("image", .text(service.image))
+            manifest.deployment.pinImages(in: &own)
             own.set(
                 "volumes",
-                .list(own.items("volumes") + service.mounts.compactMap { entry(for: $0, of: service, place) })
+                .list(own.items("volumes").filter { ["tmpfs", "image"].contains($0.text("type")) } + service.mounts.compactMap { entry(for: $0, of: service, place) })
             )
             own.set("configs", .list(service.model.items("configs").filter { inline[$0.text("source")] != nil }))
             own.set("security_opt", ["label=disable"])
@@ -107,7 +108,7 @@ struct IsolatedModel {
             }
             : services.first { mode == "service:\($0.name)" }
         if let shared, shared.name != service.name {
-            for key in ["hostname", "domainname"] { own.set(key, nil) }
+            for key in ["hostname", "domainname", "extra_hosts", "links"] { own.set(key, nil) }
             return own.set("network_mode", "service:\(shared.name)")
         }
         let names: [String] = service.hostNames + ["\(manifest.deployment.name)-\(service.name)-1"]
@@ -118,9 +119,47 @@ struct IsolatedModel {
     }
 
     private static let allowed: Set<String> = [
-        "command", "depends_on", "domainname", "entrypoint", "environment", "group_add", "healthcheck", "hostname",
+        "command", "depends_on", "domainname", "entrypoint", "environment", "extra_hosts", "group_add", "healthcheck", "hostname",
         "init", "links",
         "platform", "pull_policy", "read_only", "shm_size", "stdin_open", "tmpfs", "tty", "ulimits", "user", "volumes",
         "working_dir",
     ]
+
+    static func knows(_ key: String) -> Bool { allowed.contains(key) || withheld.contains(key) }
+
+    /// The other keys of the Compose Specification. Isolation replaces them, or is not affected by them.
+    private static let withheld: Set<String> = Set(
+        """
+        annotations attach blkio_config build cap_add cap_drop cgroup cgroup_parent configs container_name cpu_count cpu_percent
+        cpu_period cpu_quota cpu_rt_period cpu_rt_runtime cpu_shares cpus cpuset credential_spec deploy develop
+        device_cgroup_rules devices dns dns_opt dns_search env_file expose extends external_links gpus image ipc isolation
+        label_file labels logging mac_address mem_limit mem_reservation mem_swappiness memswap_limit network_mode networks
+        oom_kill_disable oom_score_adj pid pids_limit ports post_start pre_stop privileged profiles pull_refresh_after restart
+        runtime scale secrets security_opt stop_grace_period stop_signal storage_opt sysctls use_api_socket userns_mode uts
+        volumes_from
+        """.split(whereSeparator: \.isWhitespace).map(String.init)
+    )
+}
+
+extension Manifest {
+    /// The services that have no data, use no database, and serve no page or port.
+    func sidecars(besides pages: [Page]) -> [String] {
+        let databases: [String] = deployment.services.filter(\.isDatabase).map(\.name)
+        return deployment.services.filter { service in
+            !hasData(service) && !service.isDatabase && service.model.items("ports").isEmpty
+                && !service.dependencies.contains(where: databases.contains)
+                && !pages.contains { $0.service == service.name }
+                && !deployment.services.contains { $0.model.text("network_mode") == "service:\(service.name)" }
+        }.map(\.name)
+    }
+}
+
+extension JSON {
+    /// In a Compose file, lets the other services start without these.
+    mutating func relaxDependencies(on names: [String]) {
+        for (name, var service) in entries("services") {
+            service.set("depends_on", .object(service.entries("depends_on").filter { !names.contains($0.key) }))
+            set("services", name, service)
+        }
+    }
 }

@@ -49,7 +49,13 @@ struct IsolatedRun: Sendable {
             }
         }
         let memory: Int? = try await site.docker.engine().memory.map { $0 / 2 }
-        let json: JSON = model.json(id: copy.id, memory: memory) { staging.place(of: $0, in: .view) }
+        let pages: [Manifest.Page] = record.manifest.pages(or: site.definition.checks)
+        // A drill shows what they need. A recovery must not wait for them.
+        let dispensable: [String] = copy.isDrill ? [] : record.manifest.sidecars(besides: pages)
+        var json: JSON = model.json(id: copy.id, memory: memory) { staging.place(of: $0, in: .view) }
+        json.relaxDependencies(on: dispensable)
+        let addresses: FixedAddresses? = await FixedAddresses(of: model.services, in: record.manifest, site.docker)
+        addresses?.addHolders(to: &json)
         let project: GeneratedProject = try GeneratedProject(
             json,
             in: copy.directory,
@@ -62,11 +68,20 @@ struct IsolatedRun: Sendable {
         try proof.examine(await project.containers())
         let probe: Container? = try await proof.startProbe(from: record.manifest.images)
         if let probe { try await proof.probe(from: probe) }
+        try await addresses?.assign(in: project)
         copy.context.print("starting \(model.services.map(\.name).joined(separator: ", ")) in isolation")
-        try await project.start()
+        do throws(PortError) {
+            for fault in try await project.start(dispensable: dispensable) {
+                copy.context.print("warning: in isolation, \(fault)")
+            }
+        } catch {
+            guard !record.manifest.sidecars(besides: pages).isEmpty else { throw error }
+            throw PortError(error.code, "\(error.message); if a service needs the internet, list it in \(site.setting).untested")
+        }
         if probe == nil, let container = try await project.containers().first { try await proof.probe(from: container) }
-        try await project.awaitChecks(site.definition.checks ?? [])
+        let passed: [Manifest.Page] = try await project.request(pages)
         for query in request.queries { try await project.verify(query) }
+        copy.context.output("application", passed.isEmpty ? "started" : passed.map(\.evidence).joined(separator: " "))
     }
 }
 

@@ -21,7 +21,7 @@ struct IsolationProof: Sendable {
                     switch mount.text("Type") {
                     case "bind": Directory(resolving: mount.text("Source")).isWithin(views)
                     case "volume": !foreignVolumes.contains(mount.text("Name"))
-                    default: mount["Type"] == "tmpfs"
+                    default: ["tmpfs", "image"].contains(mount.text("Type"))
                     }
                 guard isOwn else { throw Self.breach("\(container.service) would mount \(mount.text("Source"))") }
             }

@@ -4,27 +4,55 @@ import Driver
 import Ports
 
 extension ComposeDefinition.Check {
-    /// The service that the URL names, or that publishes its port.
-    func target(among services: [Deployment.Service]) -> (service: String, port: Int)? {
+    /// Leads to the service that the URL names, or that publishes its port.
+    func page(among services: [Deployment.Service]) -> Manifest.Page? {
         guard let (host, port) = server else { return nil }
-        if services.contains(where: { $0.name == host }) { return (host, port) }
+        if services.contains(where: { $0.name == host }) { return Manifest.Page(check: self, service: host, port: port) }
         for service in services {
             let entry: JSON? = service.model.items("ports").first {
                 $0.text("published") == "\(port)" && $0["protocol"] != "udp"
             }
-            if let target = entry?["target"]?.int { return (service.name, target) }
+            if let target = entry?["target"]?.int { return Manifest.Page(check: self, service: service.name, port: target) }
         }
-        return services.first { $0.model["network_mode"] == "host" }.map { ($0.name, port) }
+        return services.first { $0.model["network_mode"] == "host" }.map { Manifest.Page(check: self, service: $0.name, port: port) }
+    }
+}
+
+extension Manifest {
+    /// What verifies it. A backup of the first format has only today's checks, as far as they lead anywhere in it.
+    func pages(or checks: [ComposeDefinition.Check]?) -> [Page] {
+        pages ?? (checks ?? []).compactMap { $0.page(among: deployment.services.filter { !$0.isIdle }) }
+    }
+}
+
+extension Manifest.Page {
+    /// What a passed check has shown.
+    var evidence: String {
+        "\(service) answered \(check.url)" + (check.contains.map { " with a page that contains \"\($0)\"" } ?? "") + "."
+    }
+
+    /// Its URL with the port that is published for it there.
+    func url(in deployment: Deployment) -> String {
+        let entry: JSON? = deployment.service(named: service)?.model.items("ports").first {
+            $0["target"]?.int == port && $0["protocol"] != "udp" && $0["published"] != nil
+        }
+        guard let entry, let (host, _) = check.server, check.page(among: deployment.services) == nil else { return check.url }
+        return check.url.replacing(#/://[^/?]*/#, with: "://\(host):\(entry.text("published"))", maxReplacements: 1)
     }
 
     /// Makes the request in the container's network namespace. Returns `nil` if the page has the text.
-    func mismatch(in container: Container, port: Int, seconds: Int) async throws(PortError) -> String? {
+    func mismatch(in container: Container, seconds: Int) async throws(PortError) -> String? {
         var curl: [String] = [
             "curl", "--disable", "--silent", "--show-error", "--fail", "--insecure", "--globoff", "--noproxy", "*",
         ]
-        curl += ["--max-time", "\(seconds)", "--connect-to", "::\(container.address):\(port)", "--url", url]
-        let body: [UInt8] = try await BackupTool(container.inNetwork(curl), named: url).output(atMost: Self.maxBody)
-        return contains.flatMap { body.contains(Array($0.utf8)) ? nil : "\(url) does not contain \($0)" }
+        curl += ["--max-time", "\(seconds)", "--connect-to", "::\(container.address):\(port)", "--url", check.url]
+        let body: [UInt8] = try await BackupTool(container.inNetwork(curl), named: check.url).output(atMost: Self.maxBody)
+        return check.contains.flatMap { body.contains(Array($0.utf8)) ? nil : "\(check.url) does not contain \($0)" }
+    }
+
+    /// The same for one attempt, whose failure is an answer too.
+    func objection(in container: Container) async -> String? {
+        do throws(PortError) { return try await mismatch(in: container, seconds: 10) } catch { return error.message }
     }
 
     private static let maxBody: Int = 4 << 20

@@ -58,7 +58,14 @@ package struct BackupCatalog: Sendable {
 
     // MARK: Answers
 
-    package var points: [RecoveryPoint] { entries.filter { $0.standing == .usable }.map(\.facts.point) }
+    package var points: [RecoveryPoint] { Self.pointsForLatest(among: entries.filter { $0.standing == .usable }) }
+
+    /// Rolling the last one forward would restore the very backup that is skipped.
+    private static func pointsForLatest(among entries: [Entry]) -> [RecoveryPoint] {
+        var points: [RecoveryPoint] = entries.map(\.facts.point)
+        if entries.last?.facts.hasLogInSuccessor == true { points[points.count - 1].until = nil }
+        return points
+    }
 
     /// The backups that are no recovery points, the oldest first.
     package var skipped: [SkippedBackup] { entries.compactMap(\.skipped) }
@@ -106,8 +113,11 @@ package struct BackupCatalog: Sendable {
         let refusal: String? = skipped(after: nil, for: target).first?.refusal
         guard let newest = candidates.last else { throw PortError(.rejected, refusal ?? absence) }
         do {
-            let selection: RecoveryTarget.Selection = try target.select(from: candidates.map(\.facts.point))
-            return (candidates.last { $0.facts.point == selection.point } ?? newest, selection)
+            let selection: RecoveryTarget.Selection = try target.select(
+                from: target == .latest ? Self.pointsForLatest(among: candidates) : candidates.map(\.facts.point)
+            )
+            let chosen: Entry? = candidates.last { $0.facts.point == selection.point }
+            return (chosen ?? newest, selection)
         } catch {
             throw PortError(.rejected, error.message + (refusal.map { "; \($0)" } ?? ""))
         }

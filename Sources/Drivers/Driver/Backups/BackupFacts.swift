@@ -50,6 +50,8 @@ package struct BackupFacts: Hashable, Sendable {
     package var findings: [RecoveryFinding] = []
     /// The names of the earlier backups whose files its restore reads.
     package var dependencies: [String] = []
+    /// Whether the next backup has the log that rolls it forward.
+    package var hasLogInSuccessor: Bool = false
     /// Whether its repository can lose the mark of ``BackupTaker/markVerified(_:)``, and has none for it.
     package var lacksVerifiedMark: Bool = false
     /// What its driver needs to restore it.

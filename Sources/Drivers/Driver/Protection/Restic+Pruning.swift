@@ -36,8 +36,7 @@ extension Restic {
         if !isDryRun {
             // If the newer backups are damaged, the older ones are needed.
             try await run(["check", "--quiet"], patience: Self.lockPatience)
-            try await forget(expired, patience: Self.lockPatience)
-            let ids: Set<String> = Set(expired.flatMap(\.snapshots).map(\.id))
+            let ids: Set<String> = try await forget(expired, among: Array(sets.values.joined()), patience: Self.lockPatience)
             let left: [ResticBackup.Snapshot] = try await snapshots([], within: ResticTaker.listingLimit).found
             guard !left.contains(where: { ids.contains($0.id) }) else {
                 throw PortError(.rejected, "this login may not delete from \(self); name it by a location that may")
@@ -47,10 +46,14 @@ extension Restic {
         return expired.map(\.name).sorted()
     }
 
-    func forget(_ backups: [ResticBackup], patience: Duration) async throws(PortError) {
-        for batch in Self.batches(of: backups.flatMap(\.snapshots).map(\.id)) {
-            try await run(["forget", "--quiet"] + batch, patience: patience)
-        }
+    /// - Returns: the IDs of the snapshots that it has deleted.
+    @discardableResult
+    func forget(_ backups: [ResticBackup], among all: [ResticBackup], patience: Duration) async throws(PortError)
+        -> Set<String>
+    {
+        let ids: [String] = ResticBackup.snapshots(onlyIn: backups, among: all)
+        for batch in Self.batches(of: ids) { try await run(["forget", "--quiet"] + batch, patience: patience) }
+        return Set(ids)
     }
 
     /// So many IDs fit on a command line.
@@ -62,6 +65,13 @@ extension Restic {
 extension ResticBackup {
     /// The fact that has the ``RetentionPolicy/fact`` of its set.
     static let retentionKey: String = "retention"
+
+    /// The IDs of their snapshots, except those that another backup shares.
+    static func snapshots(onlyIn backups: [ResticBackup], among all: [ResticBackup]) -> [String] {
+        let names: Set<String> = Set(backups.map(\.name))
+        let needed: Set<String> = Set(all.filter { !names.contains($0.name) }.flatMap(\.snapshots).map(\.id))
+        return backups.flatMap(\.snapshots).map(\.id).unique.filter { !needed.contains($0) }
+    }
 
     /// Those of one set that neither their own retention keeps, nor that of the newest.
     static func expired(among all: [ResticBackup], at now: Timestamp) -> Set<String> {
@@ -91,7 +101,7 @@ extension ResticBackup {
 
     /// Each snapshot counts, because a forged one may have taken the name of a recent backup.
     fileprivate func isBeyondWindow(at now: Timestamp) -> Bool {
-        snapshots.allSatisfy { $0.value(of: "start").flatMap { Timestamp($0) } == start }
+        snapshots.allSatisfy { $0.role == .shared || $0.value(of: "start").flatMap { Timestamp($0) } == start }
             && now - start > Protection.window
     }
 }

@@ -23,13 +23,18 @@ extension ResticBackup {
 }
 
 extension Restic {
+    /// The complete backups of each set, the oldest first.
+    package func completeSets() async throws(PortError) -> [[ResticBackup]] {
+        let all: [ResticBackup.Snapshot] = try await snapshots([], within: ResticTaker.listingLimit).found
+        return Dictionary(grouping: all) { $0.value(of: "holdfast-set") ?? "" }.sorted { $0.key < $1.key }.map {
+            Self.backups(among: $0.value).filter { $0.point != nil }
+        }
+    }
+
     /// The standalone servers whose backups it has, as the newest backup of each set describes them, the newest first.
     /// It is empty if the newest of all carries no plan.
-    package func storedServers() async throws(PortError) -> [StoredApplication] {
-        let all: [ResticBackup.Snapshot] = try await snapshots([], within: ResticTaker.listingLimit).found
-        let sets: [[ResticBackup]] = Dictionary(grouping: all) { $0.value(of: "holdfast-set") }.values.map {
-            Self.backups(among: $0).filter { $0.point != nil && $0.doubt == nil }
-        }
+    package func storedServers(among all: [[ResticBackup]]) async throws(PortError) -> [StoredApplication] {
+        let sets: [[ResticBackup]] = all.map { $0.filter { $0.doubt == nil } }
         let latest: [ResticBackup] = sets.compactMap(\.last).sorted { $0.start > $1.start }
         // An earlier plan is obsolete, as when a cluster has taken over.
         guard latest.first?[ResticBackup.planKey] != nil, let oldest = sets.compactMap(\.first?.start).min() else {

@@ -16,17 +16,20 @@ package struct ResticBackup: Sendable {
         /// The hash of its content, which copying and tagging preserve.
         let tree: String?
 
-        fileprivate var shortTree: String { String((tree ?? "").prefix(12)) }
+        var shortTree: String { String((tree ?? "").prefix(12)) }
 
         func value(of key: String) -> String? {
             tags?.first { $0.hasPrefix("\(key)=") }.map { String($0.dropFirstScalars(key.count + 1)) }
         }
 
-        fileprivate var role: Role? { Role.allCases.first { tags?.contains($0.rawValue) == true } }
+        var role: Role? { Role.allCases.first { tags?.contains($0.rawValue) == true } }
     }
 
     enum Role: String, CaseIterable {
         case part = "holdfast-data"
+        /// A part that rarely changes, such as an image. It belongs to every backup whose manifest names its tree.
+        case shared = "holdfast-shared"
+        /// Earlier releases have uploaded files twice.
         case firstPass = "holdfast-first-pass"
         case manifest = "holdfast-manifest"
         case verified = "holdfast-verified"
@@ -42,7 +45,7 @@ package struct ResticBackup: Sendable {
 
     /// An altered snapshot counts only if its original is gone.
     package var parts: [Snapshot] {
-        let all: [Snapshot] = snapshots.filter { $0.role == .part }
+        let all: [Snapshot] = snapshots.filter { $0.role == .part || $0.role == .shared && !isAltered($0) }
         let originals: [Snapshot] = all.filter { !isAltered($0) }
         let intact: Set<[String]> = Set(originals.map(\.paths))
         return originals + all.filter { !intact.contains($0.paths) }
@@ -70,10 +73,9 @@ package struct ResticBackup: Sendable {
     /// See ``BackupHistory/identity``; `nil` for those of 0.1.0.
     package var identity: String? { self["identity"] }
 
-    /// For the manifest: with `--forget`, restic does not tag the snapshots that it alters.
-    var trees: String { parts.map(\.shortTree).joined(separator: "+") }
-
+    /// With `--forget`, restic does not tag the snapshots that it alters, so the manifest has their trees.
     private func isAltered(_ snapshot: Snapshot) -> Bool {
+        if snapshot.role == .shared { return self["trees"]?.contains(snapshot.shortTree) != true }
         guard snapshot.role == .part else { return false }
         if let recorded = self["trees"] { return !recorded.contains(snapshot.shortTree) }
         return (snapshot.tags ?? []).contains { $0 == "rewrite" || $0 == "repaired" }
@@ -138,7 +140,7 @@ package struct ResticBackup: Sendable {
     /// What `other`, the same backup in another repository, lacks.
     func snapshots(missingFrom other: ResticBackup?) -> [Snapshot] {
         let present: [Snapshot] = other?.snapshots ?? []
-        let marks: [Snapshot] = snapshots.filter { $0.role != .part && $0.role != .firstPass }
+        let marks: [Snapshot] = snapshots.filter { $0.role == .manifest || $0.role == .verified }
         return (parts + marks).filter { (own: Snapshot) -> Bool in
             let matches: [Snapshot] = present.filter { $0.role == own.role && $0.paths == own.paths }
             return isAltered(own) ? matches.isEmpty : matches.allSatisfy { isAltered($0) }
@@ -194,7 +196,7 @@ extension Restic {
     }
 
     static func backups(among all: [ResticBackup.Snapshot]) -> [ResticBackup] {
-        let groups: [String?: [ResticBackup.Snapshot]] = Dictionary(grouping: all) { $0.value(of: "backup") }
+        let groups: [String?: [ResticBackup.Snapshot]] = groups(of: all)
         var backups: [ResticBackup] = groups.compactMap { name, snapshots -> ResticBackup? in
             guard let name, let start = snapshots.first?.value(of: "start").flatMap({ Timestamp($0) }) else {
                 return nil
@@ -214,6 +216,26 @@ extension Restic {
             for place in ordered.map({ backups[$0].start }).misdated { backups[ordered[place]].isMisdated = true }
         }
         return backups
+    }
+
+    /// By backup. A shared part is in the groups that name it or, if there is none, in the one that has saved it.
+    private static func groups(of all: [ResticBackup.Snapshot]) -> [String?: [ResticBackup.Snapshot]] {
+        var groups: [String?: [ResticBackup.Snapshot]] = Dictionary(grouping: all.filter { $0.role != .shared }) {
+            $0.value(of: "backup")
+        }
+        let shared: [ResticBackup.Snapshot] = all.filter { $0.role == .shared }
+        guard !shared.isEmpty else { return groups }
+        let byTree: [String: [ResticBackup.Snapshot]] = Dictionary(grouping: shared, by: \.shortTree)
+        var used: Set<String> = []
+        for manifest in all where manifest.role == .manifest {
+            let named: [ResticBackup.Snapshot] = (manifest.value(of: "trees") ?? "").fields(separatedBy: "+").flatMap {
+                byTree[$0] ?? []
+            }
+            groups[manifest.value(of: "backup"), default: []] += named
+            used.formUnion(named.map(\.id))
+        }
+        for part in shared where !used.contains(part.id) { groups[part.value(of: "backup"), default: []].append(part) }
+        return groups
     }
 
     /// A shell command that prints a part, and the variables that it needs.

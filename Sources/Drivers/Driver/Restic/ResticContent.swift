@@ -76,6 +76,9 @@ package actor ResticWriter {
     private let set: BackupName
     private(set) var parts: Int = 0
     private(set) var bytes: UInt64 = 0
+    /// The paths of the shared parts that it has saved, and the snapshots of those that it has from an earlier backup.
+    private var renewed: [[String]] = []
+    private var reused: [String] = []
 
     init(of backup: ResticBackup, in set: BackupName, to restic: Restic) {
         (self.restic, self.backup, self.set) = (restic, backup, set)
@@ -92,9 +95,36 @@ package actor ResticWriter {
         return size
     }
 
-    /// Uploads files that are still changing, so that saving them takes less time. This snapshot is never restored.
-    package func upload(_ part: ResticContent.Part) async throws(PortError) {
-        _ = try await restic.save(part, tags: backup.tags(for: .firstPass, of: set))
+    /// Adds the output of a program, which never changes under that name. A copy in the `previous` backup is used
+    /// instead for a day, and for as long as the program fails. Saving it again repairs a repository that has lost it.
+    ///
+    /// - Throws: the failure of the program, after which the backup can be completed without this part.
+    package func share(outputOf program: Command, named file: String, with previous: ResticBackup?)
+        async throws(PortError)
+    {
+        let saved: ResticBackup.Snapshot? = previous?.parts.filter { $0.role == .shared && $0.paths == ["/\(file)"] }
+            .max { $0.value(of: "start") ?? "" < $1.value(of: "start") ?? "" }
+        let age: Duration? = saved?.value(of: "start").flatMap { Timestamp($0) }.map { backup.start - $0 }
+        if age.map({ $0 < CommandLimits.day }) != true {
+            do throws(PortError) {
+                _ = try await restic.save(.output(of: program, named: file), tags: backup.tags(for: .shared, of: set))
+                renewed.append(["/\(file)"])
+                return parts += 1
+            } catch {
+                if saved == nil { throw error }
+            }
+        }
+        if let saved { (parts, reused) = (parts + 1, reused + [saved.id]) }
+    }
+
+    /// The snapshots of its parts, as the repository lists them.
+    func snapshots(among listed: [ResticBackup]) -> [ResticBackup.Snapshot] {
+        let own: [ResticBackup.Snapshot] = listed.first { $0.name == backup.name }?.parts ?? []
+        let shared: [ResticBackup.Snapshot] = listed.flatMap(\.snapshots).filter { part in
+            part.role == .shared
+                && (reused.contains(part.id) || part.value(of: "backup") == backup.name && renewed.contains(part.paths))
+        }
+        return own + Dictionary(shared.map { ($0.id, $0) }) { $1 }.values.sorted { $0.id < $1.id }
     }
 }
 

@@ -144,11 +144,11 @@ package struct ResticTaker: BackupTaker {
         let last: UInt64 = here.filter { $0.series == series }.compactMap(\.sequence).max() ?? 0
         (facts["series"], facts["sequence"]) = (series, "\(last &+ 1)")
         facts["first_author"] = await firstAuthor(among: here) ?? author.id
-        guard let saved = here.first(where: { $0.name == label }), saved.parts.count >= parts
-        else {
+        let saved: [ResticBackup.Snapshot] = await writer.snapshots(among: here)
+        guard !saved.isEmpty, saved.count >= parts else {
             throw PortError(.unavailable, "\(own) does not list every snapshot of \(label); check its storage")
         }
-        facts["trees"] = saved.trees
+        facts["trees"] = saved.map(\.shortTree).joined(separator: "+")
         facts[ResticBackup.retentionKey] = isLog ? nil : RetentionPolicy(definition)?.fact ?? "all"
         try confirm()
         let (plan, journal): (String?, String?) = (context.storedPlan, context.storedJournal)
@@ -218,7 +218,7 @@ package struct ResticTaker: BackupTaker {
                 let present: [ResticBackup] = try await backups(in: repository)
                 let unneeded: [ResticBackup] = try await unneededLog(in: repository, of: present, without: names)
                 let due: [ResticBackup] = unneeded + present.filter { names.contains($0.name) }
-                try await repository.forget(due, patience: patience)
+                try await repository.forget(due, among: present, patience: patience)
                 if !due.isEmpty, let left = try await backups(in: repository).first(where: { names.contains($0.name) })
                 {
                     throw PortError(
@@ -235,7 +235,7 @@ package struct ResticTaker: BackupTaker {
         // Pruning keeps two weeks of all backups.
         let limit: Int = deletable.isEmpty ? Self.maxSnapshots * 3 : Self.maxSnapshots
         for set in definition.logEvery == nil ? [self] : [self, logTaker] where withMaintenance {
-            guard try await set.backups(in: own).flatMap(\.snapshots).count > limit else { continue }
+            guard Set(try await set.backups(in: own).flatMap(\.snapshots).map(\.id)).count > limit else { continue }
             let remedy: String =
                 deletable.isEmpty
                 ? "run holdfast prune on its server"
@@ -281,7 +281,7 @@ package struct ResticTaker: BackupTaker {
         func missing(from present: [ResticBackup]) -> [String] {
             let known: [String: ResticBackup] = Dictionary(present.map { ($0.name, $0) }) { $1 }
             return wanted.reversed().filter { $0.point != nil }.flatMap { $0.snapshots(missingFrom: known[$0.name]) }
-                .map(\.id)
+                .map(\.id).unique
         }
         let ids: [String] = missing(from: present)
         guard !ids.isEmpty else { return }

@@ -2,11 +2,12 @@ import Glibc
 import Host
 import Ports
 
-/// The free space of a shared file system. A tenth of the file system must stay free.
+/// The free space of a shared file system. A part of the file system must stay free.
 package struct FreeSpace: Sendable {
     private let path: String
+    private let percent: Int64
 
-    package init(path: String) { self.path = path }
+    package init(path: String, keepingPercent percent: Int64 = 10) { (self.path, self.percent) = (path, percent) }
 
     /// - Throws: ``PortError/Code/rejected`` when less than that would stay free after so many bytes.
     package func require(_ bytes: Int64 = 0) throws(PortError) {
@@ -15,7 +16,7 @@ package struct FreeSpace: Sendable {
             throw PortError(.rejected, "the free space of \(path) cannot be read: \(errorText(errno))")
         }
         let block = Int64(status.f_frsize)
-        let (free, kept) = (Int64(status.f_bavail) * block, Int64(status.f_blocks) * block / 10)
+        let (free, kept) = (Int64(status.f_bavail) * block, Int64(status.f_blocks) * block / 100 * percent)
         guard free - kept < bytes else { return }
         let need = bytes > 0 ? "\(bytes.asSize) are needed there and " : ""
         throw PortError(.rejected, "\(path) has \(free.asSize) free: \(need)\(kept.asSize) must stay free")

@@ -35,6 +35,8 @@ struct TakeRecord: Hashable, Codable, Sendable {
 extension AgentDirectories {
     /// Exists while a backup has stopped services.
     package func stoppedServices(of backup: BackupName) -> String { "\(restores)/\(backup).stopped" }
+    /// Exists while a backup has frozen processes.
+    package func frozenProcesses(of backup: BackupName) -> String { "\(restores)/\(backup).frozen" }
 }
 
 /// Changes whenever other data goes into production: with a move, a switch or an undo.
@@ -67,6 +69,9 @@ package struct TakeSchedule: Sendable {
         isBackupDue(at: now, comparingPlaces: comparingPlaces) || isLogDue(at: now) || areLocksDue(at: now)
     }
 
+    /// Whether this host's last backup began before that time.
+    package func precedes(_ time: Timestamp) -> Bool { records.take.takenAt.map { $0 < time } ?? false }
+
     private func areLocksDue(at now: Timestamp) -> Bool {
         guard definition.every != nil, let due = records.protection.dueAt else { return false }
         // The clock may have been set back.
@@ -82,7 +87,8 @@ package struct TakeSchedule: Sendable {
 
     /// A backup, or the rest of an attempt that has failed.
     func isBackupDue(at now: Timestamp, comparingPlaces: Bool = true) -> Bool {
-        let hasStoppedServices: Bool = TextFile.read(directories.stoppedServices(of: name)) != nil
+        let hasStoppedServices: Bool = [directories.stoppedServices(of: name), directories.frozenProcesses(of: name)]
+            .contains { TextFile.read($0) != nil }
         guard definition.every != nil || hasStoppedServices, let generation = try? generation() else { return false }
         if FinalBackup(of: name, in: directories).isHolding(at: now) { return false }
         if hasStoppedServices { return true }

@@ -21,6 +21,8 @@ struct ServerDump: Sendable {
     let spool: Directory?
     /// Whether the dump must name its position in the binary log, if at all possible.
     let needsPosition: Bool
+    /// Set if the snapshot must be that of an application's other data.
+    let cut: Cut?
 
     /// What was found in the dump's snapshot.
     private struct Snapshot {
@@ -43,6 +45,9 @@ struct ServerDump: Sendable {
         let (before, accounts): (ContentSurvey?, [[String]]?) = (try? await ContentSurvey(of: server), await accounts())
         var snapshot: Snapshot?
         if let before { snapshot = try await printAligned(with: before, to: output) }
+        guard snapshot != nil || cut == nil else {
+            throw PortError(.unavailable, "\(place.name) was too busy to take a snapshot; take the backup again")
+        }
         let isLocked: Bool = snapshot == nil && !catalog.hasOnlyInnoDB
         let hasOwnPosition: Bool = needsPosition && (isMariaDB && snapshot?.isShared != true || isLocked)
         if snapshot == nil { try await output.run(unaligned(withPosition: hasOwnPosition)) }
@@ -110,14 +115,16 @@ struct ServerDump: Sendable {
             }
         }
         // Even without a block of all commits, the locks on these tables make the dump that of one moment.
-        for attempt in 1...Self.maxAttempts * (apart.isEmpty ? 1 : 2) {
-            if attempt > 1 { await DedicatedThread.pause(.milliseconds(500)) }
+        // In a cut, the application waits meanwhile.
+        let sharedAttempts: Int = cut == nil ? Self.maxAttempts : 1
+        for attempt in 1...sharedAttempts * (apart.isEmpty && cut == nil ? 1 : 2) {
+            if attempt > 1, cut == nil { await DedicatedThread.pause(.milliseconds(500)) }
             var isPrinting: Bool = false
             do throws(PortError) {
                 return try await MySQLSession.open(on: server) { reader async throws(PortError) in
                     try await MySQLSession.open(on: server) { holder async throws(PortError) in
                         let snapshot: Snapshot = try await align(
-                            attempt <= Self.maxAttempts ? reader : nil,
+                            attempt <= sharedAttempts ? reader : nil,
                             holder,
                             apart,
                             output
@@ -155,6 +162,7 @@ struct ServerDump: Sendable {
         var snapshot = Snapshot(isShared: reader != nil)
         try await output.begin(words, at: place, announcing: "^-- (Setting savepoint|Retrieving )") {
             start async throws(PortError) in
+            try await cut?.awaitHold()
             try await block.hold(lockingTablesIn: block.tables.isEmpty ? nil : holder) { () async throws(PortError) in
                 try await reader?.rows(ContentSurvey.snapshot)
                 if needsPosition, let reader {
@@ -163,6 +171,7 @@ struct ServerDump: Sendable {
                 try await start()
             }
         }
+        cut?.reach(.fixed)
         snapshot.cut = SystemTime().wall
         return snapshot
     }

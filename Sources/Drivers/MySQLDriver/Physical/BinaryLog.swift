@@ -10,8 +10,10 @@ import Ports
 /// The binary log of a running server.
 struct BinaryLog {
     private let server: MySQLServer
+    /// The root of its container on this host; `nil` if it runs on the host.
+    private let root: Directory?
 
-    init(of server: MySQLServer) { self.server = server }
+    init(of server: MySQLServer, below root: Directory? = nil) { (self.server, self.root) = (server, root) }
 
     /// With row events, a function cannot make a replay differ. Without that trust, only an administrator could create
     /// functions and triggers. The server deletes its files whether or not they were archived, so they stay bounded.
@@ -74,7 +76,8 @@ struct BinaryLog {
     }
 
     private func files(_ variables: [String: String]) async throws(PortError) -> [LogFile] {
-        let directory = Directory(resolving: Directory(path: variables["log_bin_basename"] ?? "").parent.path)
+        let own: String = Directory(path: variables["log_bin_basename"] ?? "").parent.path
+        let directory: Directory = root?.appending(own) ?? Directory(resolving: own)
         let names: [String] = try await server.values("SHOW BINARY LOGS")
         let found: [LogFile?] = await DedicatedThread.run {
             var isWhole: Bool = true

@@ -10,8 +10,11 @@ import Ports
 /// the rights and the user that it had in production.
 struct LogReplay {
     let copy: MySQLCopy
-    let owner: String
+    /// `nil` in a container, where the server's user does everything.
+    let owner: String?
     let context: StepContext
+    /// What precedes a path of the server on this host.
+    var root: String = ""
 
     private var flavor: MySQLServer.Flavor { copy.client.flavor }
     private var relay: String { "\(copy.process.runDirectory)/relay" }
@@ -25,7 +28,7 @@ struct LogReplay {
         let login: [String] = ["--no-defaults", "--user=\(Self.account)", "--password=\(password)"]
         let server = MySQLServer(place: copy.client.place, flavor: flavor, login: login + .socket(copy.socket))
         // Root is about to read and truncate them.
-        for file in files where OpenFile(at: file, flags: O_NOFOLLOW) == nil {
+        for file in files where OpenFile(at: root + file, flags: O_NOFOLLOW) == nil {
             throw PortError(.rejected, "the archived \(file.lastPathPart) is no regular file; choose another backup")
         }
         try await reserve(files, password: password)
@@ -36,21 +39,21 @@ struct LogReplay {
             throw PortError(.rejected, "the archived log lacks \(first); choose another backup")
         }
         if let end {
-            let failure: String? = await DedicatedThread.run {
-                PortError.reason { try Self.cut(needed, from: offset, at: end) }
+            let failure: String? = await DedicatedThread.run { [root] in
+                PortError.reason { try Self.cut(needed.map { root + $0 }, from: offset, at: end) }
             }
             if let failure { throw PortError(.rejected, failure) }
         }
         if flavor.isMariaDB {
-            try await reportVolatileColumns(in: needed, from: offset)
+            try await reportVolatileColumns(in: needed.map { root + $0 }, from: offset)
         } else {
             try await server.rows(change(to: first, at: BinaryLogFile.start))
         }
-        let sizes: [Int?] = needed.map { OpenFile(at: $0)?.size }
+        let sizes: [Int?] = needed.map { OpenFile(at: root + $0)?.size }
         try await install(needed)
         let disabled: [String] = try await disabledEvents(on: server)
         try await apply(from: first, at: offset, on: server)
-        for (file, size) in zip(needed, sizes) where OpenFile(at: staged(file))?.size != size {
+        for (file, size) in zip(needed, sizes) where OpenFile(at: root + staged(file))?.size != size {
             throw PortError(
                 .rejected,
                 "the server has discarded \(file.lastPathPart) instead of applying it; choose another time"
@@ -114,8 +117,8 @@ struct LogReplay {
 
     /// The server's user owns the target directory, so root only renames into it.
     private func install(_ files: [String]) async throws(PortError) {
-        let script: String = #"set -e; run=$1 owner=$2; shift 2; chown -h "$owner:" "$@"; mv -ft "$run" -- "$@""#
-        try await copy.process.place.run(["sh", "-c", script, "sh", copy.process.runDirectory, owner] + files)
+        let script: String = #"set -e; run=$1 owner=$2; shift 2; [ -z "$owner" ] || chown -h "$owner:" "$@"; mv -f -- "$@" "$run/""#
+        try await copy.process.place.run(["sh", "-c", script, "sh", copy.process.runDirectory, owner ?? ""] + files)
     }
 
     /// Engines that store rows elsewhere stay off, because a replay would write to production's.

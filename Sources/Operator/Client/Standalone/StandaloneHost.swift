@@ -33,10 +33,13 @@ package protocol StandaloneHost: Sendable {
     /// Changes what those keys need on that server, and returns a sentence for each change. Enabling the log restarts it.
     func prepareServer(of engine: String, _ found: FoundServer, enablingLog: Bool) async throws(PortError) -> [String]
 
-    /// What a backup of a running Compose application would contain.
+    /// What a backup of a Compose application would contain.
     func survey(_ definition: ComposeDefinition, named name: BackupName) async throws(PortError) -> ComposeSurvey
 
-    /// The standalone servers, or the Compose application, whose backups a restic repository has.
+    /// The Compose projects that have a container on this host.
+    func composeProjects() async throws(PortError) -> [ComposeDefinition]
+
+    /// The standalone servers and the Compose applications whose backups a restic repository has.
     func applications(in repository: ResticDefinition) async throws(PortError) -> [StoredApplication]
 
     /// Applies retention to a restic repository by what its backups record. Returns the names of those that have expired.
@@ -45,8 +48,9 @@ package protocol StandaloneHost: Sendable {
     /// Makes a location in S3 what it was at that time. Returns how many objects have changed; `nil` for other storage.
     func rollBack(_ location: String, to time: Timestamp, variables: [String: String]) async throws(PortError) -> Int?
 
-    /// Lets the next check of the backups reach that time, as far as that works within a minute.
-    func archiveLogs(upTo time: Timestamp, of plan: Plan, _ paths: StandalonePaths, in region: RegionID) async
+    /// Lets the next check of the backups reach that time, as far as that works within a minute. Only a time
+    /// that `isChosen` by an operator justifies a new backup.
+    func archiveLogs(upTo time: Timestamp, isChosen: Bool, of plan: Plan, _ paths: StandalonePaths, in region: RegionID) async
 
     /// Does what is due, and returns when nothing runs any more. It returns at once if another process does that.
     func runSchedule(

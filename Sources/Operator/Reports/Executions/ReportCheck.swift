@@ -45,10 +45,14 @@ extension ExecutionReport {
                 all.append(check)
             }
         }
-        if !header.runbook.contains(where: { verifying.contains($0.id) && $0.action.backupAction == nil }) {
-            let reason: String =
-                header.runbook.allSatisfy(\.action.sparesProduction)
-                ? "The application was not started." : "No step checked that the application works."
+        let isSpared: Bool = header.runbook.allSatisfy(\.action.sparesProduction)
+        let wasStarted: Bool = steps.contains { step, view in
+            step.action.backupAction != nil && view.outputs["application"] != nil
+        }
+        if !header.runbook.contains(where: { verifying.contains($0.id) && $0.action.backupAction == nil }), !(isSpared && wasStarted) {
+            // A step that has failed may have started it.
+            let hasFailed: Bool = steps.contains { $0.1.state == .failed }
+            let reason: String = isSpared && !hasFailed ? "The application was not started." : "No step checked that the application works."
             all.append(ReportCheck("Application", .notVerified, reason))
         }
         return all
@@ -80,10 +84,18 @@ extension ExecutionReport {
             return [ReportCheck("Restore", .notVerified, "The step checked \(backup), but reported no restore.")]
         }
         let point: String = Timestamp(written: reaches)?.toTheSecond ?? reaches
-        let results: [ReportCheck] = [
+        var results: [ReportCheck] = [
             ReportCheck("Restore", .verified, "Restored \(backup).\nRecovery point: \(point)."),
             comparison(view.outputs["comparison"] ?? ""), queries(of: step),
         ]
+        if let pages = view.outputs["application"] {
+            let subject: String = step.action.backupAction == .test ? "Application" : "Isolated copy"
+            results.append(
+                pages == "started"
+                    ? ReportCheck(subject, .warning, "Its services started in isolation, but no page has shown its data.")
+                    : ReportCheck(subject, .verified, "Its services started in isolation. \(pages)")
+            )
+        }
         guard step.action.backupAction == .test else { return results }
         let rehearsal: ReportCheck =
             view.outputs["rehearsal"] == "passed"

@@ -51,14 +51,16 @@ struct BackupInit {
 
     func run() async throws(CommandFailure) {
         try command.validateServerBackups()
-        let settings: BackupSettings = try BackupSettings(
-            command.backups,
-            stopsServices: command.composeDirectory != nil
-        )
-        try settings.validate(repository: repository)
+        try BackupSettings(command.backups).validate(repository: repository)
         let host: any StandaloneHost = try environment.requireHost()
         let found: FoundDatabase = try await FoundDatabase.find(for: command, on: host)
         var project: FoundProject? = try await FoundProject.find(for: command, on: host)
+        let settings: BackupSettings = try BackupSettings(command.backups, for: project)
+        var sharedPassword: String?
+        if let definition = project?.definition {
+            sharedPassword = try await HostProjects(for: command, on: host).password(of: repository, besides: definition)
+            project?.sharesRepository = sharedPassword != nil || command.docker.all
+        }
         if command.docker.dryRun || command.output.output == .text {
             try project?.show(as: command.output, in: environment)
         }
@@ -105,7 +107,7 @@ struct BackupInit {
         )
         // The password always stays: a repository may already be encrypted with it.
         let password: String = outline.path("password")
-        if !TextFile.exists(password) { try create(password, "\(PostgresSetUp.newPassword())\n") }
+        if !TextFile.exists(password) { try create(password, "\(sharedPassword ?? PostgresSetUp.newPassword())\n") }
         for file in files where !TextFile.exists(file.path) {
             try create(file.path, file.text)
             provisional.append(file.path)
@@ -144,7 +146,7 @@ struct BackupInit {
             }
             provisional = []
         }
-        if let downtime = done.downtime { progress("downtime: \(downtime)") }
+        if let downtime = done.downtime { progress("requests waited for \(downtime)") }
         if found.engine != .hosted {
             let secret: String = try TextFile.read(password).trimming(while: \.isWhitespace)
             try RecoverySheet(
@@ -153,7 +155,7 @@ struct BackupInit {
                 variables: environment.variables,
                 savedKey: outline.path("s3")
             )
-            .write(for: outline.application, outline.paths)
+            .write(for: project?.sharesRepository == true ? nil : outline.application, outline.paths)
         }
         if !command.backups.backupOnly {
             // That of a Compose application starts all its services, and is left to the timer.
@@ -294,6 +296,11 @@ struct BackupInit {
             lines.append(StyledText("\(archiving). To restore the whole server to any second:"))
             lines.append(StyledText("  holdfast run \(plan) restore --input to=TIME", .strong))
         }
+        let hasLog: Bool = outline.project?.survey.hasLog == true && outline.settings.every < .seconds(3600)
+        if hasLog {
+            lines.append(StyledText("To restore its databases to any second of the last day:"))
+            lines.append(StyledText("  holdfast run \(plan) restore --input to=TIME", .strong))
+        }
         let timer: String =
             isScheduled
             ? "A timer takes a backup \(schedule)." : "Once it is installed, a timer takes a backup \(schedule)."
@@ -306,7 +313,7 @@ struct BackupInit {
             keep: kept,
             next: next,
             warnings: warnings,
-            pointInTime: archiving != nil,
+            pointInTime: archiving != nil || hasLog,
             drill: hasPassed.map { $0 ? "passed" : "failed" },
             scheduled: isScheduled
         )
@@ -322,7 +329,7 @@ struct BackupInit {
             (view.recover, view.sheet) = (recover, outline.paths.sheet)
             lines.append(StyledText("Keep a copy of this recovery sheet off this server. \(BackupSettings.keepNotice)"))
             lines.append(StyledText("  \(outline.paths.sheet)", .strong))
-            lines.append(StyledText("It recovers on a blank server:"))
+            lines.append(StyledText("It recovers \(outline.project?.sharesRepository == true ? "all projects of this repository " : "")on a blank server:"))
             lines.append(StyledText("  holdfast recover \(StandalonePaths.sheetName)", .strong))
         }
         let failure: String? = done.drill.flatMap {

@@ -49,9 +49,11 @@ struct BackupOutline {
         let only: String? = found.databases.count == 1 ? found.databases.first : nil
         let subject: String? = project?.survey.project ?? database
         var name: String = command.answers.application ?? Self.name(after: subject ?? only ?? "server")
-        if project?.reserves(name) == true {
+        let stem: String = "\(command.dir ?? ".")/\(name)"
+        let isTaken: Bool = TextFile.exists("\(stem).yaml") && !TextFile.exists("\(stem).commands.yaml")
+        if let project, project.reserves(name) || isTaken {
             guard command.answers.application == nil else {
-                throw CommandFailure(.usage, "--application: \(name).yaml names a Compose file; choose another name")
+                throw CommandFailure(.usage, "--application: \(name).yaml names a file of the project; choose another name")
             }
             name += "-app"
         }
@@ -72,7 +74,11 @@ struct BackupOutline {
     }
 
     var sets: [String] {
-        guard project == nil else { return [FoundProject.backup] }
+        if let project {
+            // The first project of a repository may have been alone in it.
+            let isFirst: Bool = (try? TextFile.read(paths.commands))?.contains("\n  \(FoundProject.backup):\n") == true
+            return [project.sharesRepository && !isFirst ? application.rawValue : FoundProject.backup]
+        }
         return (found.engine == nil ? [] : ["main"]) + directories.map { $0.name }
     }
 
@@ -205,11 +211,9 @@ extension BackupOutline {
                 )
             )
         }
-        // It also runs after an undo. On a new server, any other URL could still lead to the old one.
-        if let page = project?.definition.checks?.first, page.url.hasPrefix("http:"),
-            ["127.0.0.1", "localhost"].contains(page.server?.host)
-        {
-            let url: String = "url: \(FlowYAML.quoted(page.url))"
+        // It also runs after an undo. The switch knows the port that the restored application publishes.
+        if hasLocalPage {
+            let url: String = "url: \(FlowYAML.quoted("{{steps.\(switches[0]).outputs.url}}"))"
             lines.append(
                 FlowYAML.step(
                     "verify",
@@ -230,6 +234,12 @@ extension BackupOutline {
         return lines.joined(separator: "\n") + "\n"
     }
 
+    /// On a new server, any other URL could still lead to the old one.
+    private var hasLocalPage: Bool {
+        guard let page = project?.definition.checks?.first else { return false }
+        return page.url.hasPrefix("http:") && ["127.0.0.1", "localhost"].contains(page.server?.host)
+    }
+
     private func step(_ verb: String, of set: String, with extra: String = "", needs: [String] = []) -> String {
         FlowYAML.step(
             "\(verb)-\(set)",
@@ -238,7 +248,7 @@ extension BackupOutline {
             needs: needs,
             // A failed backup must end its run, because an open one would block a restore.
             more: verb == "take"
-                ? ["on_failure: compensate"] : project != nil && verb == "test" ? ["verifies: true"] : []
+                ? ["on_failure: compensate"] : project != nil && verb == "test" ? ["verifies: true"] : hasLocalPage && verb == "switch" ? ["outputs: [url]"] : []
         )
     }
 
@@ -254,7 +264,7 @@ extension BackupOutline {
             lines += ["  main:", "    \(source)", "    \(PgBackRestSetUp.entry(of: application))"]
             lines.append("    take: \(FlowYAML.mapping(adding: settings.takeBesideLog))")
         } else if found.engine != nil || project != nil {
-            lines += project != nil ? ["  \(FoundProject.backup):"] : ["  main:", "    \(source)"]
+            lines += project != nil ? ["  \(sets[0]):"] : ["  main:", "    \(source)"]
             lines += restic.map { "    \($0)" }
             let withLog: [String] = settings.takeBesideLog + ["log_every: \(settings.every.text)"]
             lines.append(method?.hasLog == true ? "    take: \(FlowYAML.mapping(adding: withLog))" : take)

@@ -12,13 +12,13 @@ struct BackupSettings: Hashable, Sendable {
     static let keepNotice: String = "Without the password, no backup can be read."
     static let noJobWarning: String = "no --job names the application's unit, so stop it yourself before a real restore"
 
-    init(_ options: BackupInitOptions, stopsServices: Bool = false) throws(CommandFailure) {
-        let objective: Duration = options.rpo?.duration ?? (stopsServices ? Self.nightlyRPO : .seconds(900))
+    init(_ options: BackupInitOptions, for project: FoundProject? = nil) throws(CommandFailure) {
+        let objective: Duration = options.rpo?.duration ?? (project?.isSlowToCut == true ? Self.nightlyRPO : .seconds(900))
         guard objective >= .seconds(300), objective <= .seconds(604_800) else {
             throw CommandFailure(.usage, "--rpo: write a duration from 5m to 7d")
         }
         (rpo, allowsLocal) = (objective, options.allowLocal)
-        isNightly = stopsServices && objective >= Self.nightlyRPO
+        isNightly = project != nil && objective >= Self.nightlyRPO
     }
 
     /// Leaves a third of the RPO for taking the backup, and for a retry.

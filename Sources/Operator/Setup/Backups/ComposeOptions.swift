@@ -11,6 +11,9 @@ struct ComposeOptions: ParsableArguments {
     )
     var compose: String?
 
+    @Flag(help: "With --repository: back up every Compose project of this host, with one password and one recovery sheet.")
+    var all: Bool = false
+
     @Option(help: ArgumentHelp("The Compose project, if several share the directory.", valueName: "name"))
     var project: String?
 
@@ -44,7 +47,7 @@ extension InitCommand {
             kubernetes.database,
         ]
         guard !backups.repository.isEmpty, !backups.namesMySQL, others.allSatisfy({ $0 == nil }) else { return nil }
-        return (docker.compose ?? (ComposeOptions.isBesideFile ? "." : nil))?.asAbsolutePath
+        return (docker.compose ?? (ComposeOptions.isBesideFile || docker.all ? "." : nil))?.asAbsolutePath
     }
 
     func validateComposeOptions() throws(CommandFailure) {
@@ -52,12 +55,12 @@ extension InitCommand {
             if answers.settings.job.isEmpty { return }
             throw CommandFailure(
                 .usage,
-                "--job: Holdfast stops Compose services itself; remove it, or add --postgres or --mysql to back up only a database"
+                "--job: a restore stops Compose services itself; remove it, or add --postgres or --mysql to back up only a database"
             )
         }
         let options: KeyValuePairs<String, Bool> = [
             "compose": docker.compose != nil, "project": docker.project != nil, "exclude": !docker.exclude.isEmpty,
-            "contains": docker.contains != nil, "dry-run": docker.dryRun,
+            "contains": docker.contains != nil, "dry-run": docker.dryRun, "all": docker.all,
         ]
         guard let option = options.first(where: \.value) else { return }
         throw CommandFailure(

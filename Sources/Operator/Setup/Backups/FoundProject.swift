@@ -13,8 +13,13 @@ struct FoundProject {
 
     var definition: ComposeDefinition
     let survey: ComposeSurvey
+    /// Whether its repository is for several projects, each of which needs a set of its own.
+    var sharesRepository: Bool = false
 
     static let backup: String = "app"
+
+    /// Whether requests could wait for seconds in each backup.
+    var isSlowToCut: Bool { survey.frozenBytes > 2 << 30 }
 
     /// `nil` if the command is not for Compose.
     static func find(for command: InitCommand, on host: any StandaloneHost) async throws(CommandFailure)
@@ -49,7 +54,12 @@ struct FoundProject {
         var lines: [StyledText] = table.lines()
         lines += survey.warnings.map { StyledText($0, .warning) }
         lines.append("Data outside these paths, such as a hosted database or a bucket, is not covered.")
-        lines.append(StyledText("Each backup, including the first, stops the services briefly.", .strong))
+        let size: String = ByteText.size(survey.frozenBytes)
+        let effect: String =
+            isSlowToCut
+            ? "Requests wait while each backup copies up to \(size) of database files, so the default is one backup a night."
+            : "Requests wait for an instant during each backup. No service is stopped."
+        lines.append(StyledText(effect, .strong))
         let view = Coverage(project: survey.project, contents: survey.items, warnings: survey.warnings)
         try output.show(view, in: environment, as: lines)
     }

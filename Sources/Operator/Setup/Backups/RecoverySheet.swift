@@ -6,7 +6,7 @@ import YAML
 package struct RecoverySheet: Sendable {
     package let repository: String
     package let password: String
-    /// `nil` if the repository was named without a sheet.
+    /// `nil` if the sheet is for all projects of its repository, or if that was named without a sheet.
     package private(set) var application: ApplicationID?
     /// Those that open its storage.
     package private(set) var variables: [String: String]
@@ -60,9 +60,9 @@ package struct RecoverySheet: Sendable {
         return sheet
     }
 
-    package func write(for application: ApplicationID, _ paths: StandalonePaths) throws(CommandFailure) {
+    package func write(for application: ApplicationID?, _ paths: StandalonePaths) throws(CommandFailure) {
         var lines: [String] = [
-            "# The recovery sheet of \(application). It opens every backup: keep it off that server, and out of Git.",
+            "# The recovery sheet of \(application?.rawValue ?? "a host's Compose projects"). It opens every backup: keep it off that server, and out of Git.",
             "# On a blank server, install Holdfast, and run this as root. It names the packages that are missing.",
             "#   holdfast recover \(StandalonePaths.sheetName)",
             "# After an attack, first revoke the old storage key, and see restore/ransomware.md in the guide.",
@@ -72,7 +72,7 @@ package struct RecoverySheet: Sendable {
                 "# That server also needs its own access to the storage, such as an SSH key, a role or a mount."
             )
         }
-        lines.append("application: \(FlowYAML.quoted(application.rawValue))")
+        if let application { lines.append("application: \(FlowYAML.quoted(application.rawValue))") }
         lines += ["repository: \(FlowYAML.quoted(repository))", "password: \(FlowYAML.quoted(password))"]
         lines += ["# The variables with which restic reaches the storage.", "environment:"]
         lines += variables.sorted(by: <).map { "  \($0): \(FlowYAML.quoted($1))" }

@@ -13,7 +13,7 @@ package struct ServerBackups {
         (self.paths, self.environment) = (paths, environment)
     }
 
-    /// Returns how long services were stopped, if any were, and with `--init` whether this host could destroy the backups.
+    /// Returns how long services were held, if any were, and with `--init` whether this host could destroy the backups.
     package func take(_ set: String, in region: RegionID, option: String, remedy: String) async throws(CommandFailure)
         -> (downtime: String?, protection: [String])
     {

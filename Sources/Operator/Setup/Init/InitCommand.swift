@@ -54,9 +54,11 @@ struct InitCommand: RunnableCommand {
 
             Beside a Compose file, or with --compose, it backs up the whole application (databases, volumes, files and \
             images), unless you pass --files or a database option. It takes the first backup and installs the timer. \
-            Each backup stops the services briefly. Name a page that shows your data, so that drills can verify it:
+            No backup stops a service. Name a page that shows your data, so that drills can verify it:
 
             holdfast init --repository s3:s3.amazonaws.com/acme-backups/blog --web http://127.0.0.1:8080/ --contains Welcome
+
+            With --all, it does so for every Compose project of this host.
             """
     )
 
@@ -81,6 +83,7 @@ struct InitCommand: RunnableCommand {
     func run(in environment: CommandEnvironment) async throws(CommandFailure) {
         try validateComposeOptions()
         if let repository = backups.repository.first, answers.cluster == nil {
+            if docker.all { return try await AllProjectsInit(command: self, repository: repository, environment: environment).run() }
             return try await BackupInit(command: self, repository: repository, environment: environment).run()
         }
         if backups.repository.isEmpty { try backups.requireUnused() } else { try validateClusterBackups() }

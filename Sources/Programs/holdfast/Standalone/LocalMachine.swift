@@ -56,10 +56,24 @@ struct LocalMachine: StandaloneHost {
         try await ComposeBackups.survey(definition, named: name, environment: ProcessInfo.processInfo.environment)
     }
 
+    func composeProjects() async throws(PortError) -> [ComposeDefinition] {
+        try await ComposeBackups.projects(environment: ProcessInfo.processInfo.environment)
+    }
+
     func applications(in repository: ResticDefinition) async throws(PortError) -> [StoredApplication] {
-        let servers: [StoredApplication] = try await Restic(repository).storedServers()
-        guard servers.isEmpty else { return servers }
-        return [try await ComposeBackups.application(in: repository, environment: ProcessInfo.processInfo.environment)]
+        let restic = Restic(repository)
+        let sets: [[ResticBackup]] = try await restic.completeSets()
+        var found: [StoredApplication] = try await restic.storedServers(among: sets.map { $0.filter { !ComposeBackups.isApplication($0) } })
+        for set in sets {
+            let application: StoredApplication? = try await ComposeBackups.application(
+                of: set.filter(ComposeBackups.isApplication),
+                in: restic,
+                environment: ProcessInfo.processInfo.environment
+            )
+            if let application { found.append(application) }
+        }
+        guard found.isEmpty else { return found }
+        throw PortError(.rejected, "\(restic) has no backup with a plan; copy your plan here, and use holdfast run")
     }
 
     func prune(_ repository: ResticDefinition, isDryRun: Bool) async throws(PortError) -> [String] {
@@ -70,13 +84,15 @@ struct LocalMachine: StandaloneHost {
         try await RepositoryBucket(location, variables: variables)?.rollBack(to: time)
     }
 
-    func archiveLogs(upTo time: Timestamp, of plan: Plan, _ paths: StandalonePaths, in region: RegionID) async {
+    func archiveLogs(upTo time: Timestamp, isChosen: Bool, of plan: Plan, _ paths: StandalonePaths, in region: RegionID) async {
         let all: [ScheduledBackup] =
             (try? CommandsFile(paths, of: plan).capabilities(in: region).scheduledBackups) ?? []
-        for backup in all where backup.schedule.definition.logEvery != nil {
+        // The log of a Compose application is in its next backup.
+        let recent: [ScheduledBackup] = all.filter { isChosen && $0.isCompose && $0.schedule.precedes(time) }
+        for backup in all.filter({ $0.schedule.definition.logEvery != nil }).map(\.archivingLog) + recent.map(\.atOnce) {
             // Production may be what has failed. The recovery points then show how far the archive reaches.
             await withTaskGroup(of: Void.self) { group in
-                group.addTask { _ = try? await backup.archivingLog.run() }
+                group.addTask { _ = try? await backup.run() }
                 group.addTask { try? await Task.sleep(for: .seconds(60)) }
                 await group.next()
                 group.cancelAll()

@@ -1,0 +1,287 @@
+import Domain
+import FileDriver
+import Ports
+
+/// Describes a project as it runs, whatever has become of its files (safety contract, 3.17).
+struct ProjectDescription {
+    private(set) var deployment: Deployment
+    private let project: LiveProject
+    /// The services as the files have them now.
+    private let declared: [String: JSON]
+    private let former: Deployment?
+    private var docker: Docker { project.docker }
+
+    /// - Parameters:
+    ///   - project: its containers.
+    ///   - model: that of its files; `nil` if they are invalid.
+    ///   - earlier: an earlier description, for what neither of these says.
+    ///   - paused: the IDs of the containers that a backup has stopped.
+    ///   - presumesStarted: whether a project that is wholly stopped is described as it would run.
+    init(of project: LiveProject, model: JSON?, after earlier: Deployment?, paused: String = "", presumesStarted: Bool = true) async throws(PortError) {
+        let name: String = project.name ?? model?.text("name") ?? ""
+        former = earlier?.directory == project.directory && earlier?.name == name ? earlier : nil
+        (self.project, declared) = (project, model?.entries("services") ?? [:])
+        deployment = Deployment(name: name, directory: project.directory, model: model ?? former?.model ?? [:], services: [])
+        (deployment.files, deployment.environmentFiles) = (project.files, project.environmentFiles)
+        deployment.model.set("services", nil)
+        try await findVolumes()
+        let containers: [Container] = project.containers.filter { !$0.isOneOff }
+        for name in containers.map(\.service).unique.sorted() { await describe(name, paused: paused) }
+        if containers.isEmpty { await describeWithoutContainers() }
+        if presumesStarted, !containers.contains(where: \.isRunning) { presumeStarted() }
+        await describeNetworks()
+        await findImages()
+        let unused: [Deployment.Mount] = declared.sorted { $0.key < $1.key }.flatMap { mounts(declaredBy: $0.value) }
+            .compactMap(\.self)
+        deployment.unusedMounts = (unused + deployment.volumes.sorted { $0.key < $1.key }.compactMap(namedMount))
+        separateSecrets()
+    }
+
+    // MARK: Volumes
+
+    /// Those of its containers, those that its files name, and those that Compose has created for it.
+    private mutating func findVolumes() async throws(PortError) {
+        let mounted: [String] = project.containers.filter { !$0.isOneOff }.flatMap { $0.json.items("Mounts") }
+            .filter { $0["Type"] == "volume" }.map { $0.text("Name") }
+        let named: [String] = deployment.model.entries("volumes").values.map { $0.text("name") }
+        let format: String = "--format={{.Name}} {{.Label \"\(Container.projectLabel)\"}}"
+        let present: [String] = try await docker.lines(["volume", "ls", format]).compactMap { line in
+            let fields: [String] = line.fields(separatedBy: " ")
+            return named.contains(fields[0]) || fields.last == deployment.name ? fields[0] : nil
+        }
+        for json in try await docker.inspect("volume", (mounted + present).unique) {
+            let (name, key): (String, String) = (json.text("Name"), json.text("Labels", Deployment.volumeLabel))
+            deployment.volumes[name] = Deployment.Volume(json)
+            // The files no longer have it, or give its key to another volume.
+            guard !named.contains(name), !key.isEmpty else { continue }
+            deployment.model.set("volumes", deployment.model[["volumes", key]] == nil ? key : name, ["name": .text(name)])
+        }
+    }
+
+    private func namedMount(_ name: String, _ volume: Deployment.Volume) -> Deployment.Mount? {
+        deployment.key(ofVolume: name).map { _ in Deployment.Mount(source: volume.path, target: "", volume: name) }
+    }
+
+    /// `nil` for each whose source does not exist.
+    private func mounts(declaredBy service: JSON) -> [Deployment.Mount?] {
+        service.items("volumes").filter { ["bind", "volume"].contains($0.text("type")) && $0["source"] != nil }.map { entry in
+            let volume: String? = entry["type"] == "volume" ? deployment.model.text("volumes", entry.text("source"), "name") : nil
+            let mount: Deployment.Mount = mount(Directory(path: entry.text("source")), or: volume, at: entry.text("target"), isReadOnly: entry["read_only"] == true)
+            return (volume.map { deployment.volumes[$0] != nil } ?? mount.source.exists) ? mount : nil
+        }
+    }
+
+    private func mount(_ written: Directory, or volume: String?, at target: String, isReadOnly: Bool) -> Deployment.Mount {
+        let source: Directory = volume.flatMap { deployment.volumes[$0]?.path } ?? Directory(resolving: written.path)
+        let link: Directory? = volume == nil && written != source ? written : nil
+        return Deployment.Mount(source: source, target: target, isReadOnly: isReadOnly, volume: volume, link: link)
+    }
+
+    // MARK: Services
+
+    private mutating func describe(_ name: String, paused: String) async {
+        let own: [Container] = project.containers(of: name)
+        guard let container = own.first(where: \.isRunning) ?? own.first else { return }
+        let known: Deployment.Service? = former?.service(named: name)
+        let image: JSON? = try? await docker.inspect("image", [container.json.text("Image")]).first
+        let model: JSON = container.settings(
+            declared: (known?.container == container.id ? known?.model : nil) ?? declared[name] ?? known?.model ?? [:],
+            image: image?["Config"] ?? [:],
+            among: project.containers
+        )
+        var service = Deployment.Service(name: name, model: model, image: container.json.text("Image"), mounts: [])
+        service.container = container.id
+        service.mounts = container.json.items("Mounts").filter { ["bind", "volume"].contains($0.text("Type")) }.map {
+            mount(
+                project.present(Directory(path: $0.text("Source")), for: container),
+                or: $0["Name"]?.string,
+                at: $0.text("Destination"),
+                isReadOnly: $0["RW"] == false
+            )
+        }.sorted { $0.target < $1.target }
+        // A service that has crashed must not be left out of drills.
+        let isEssential: Bool =
+            model["profiles"] == nil
+            && (container.hasFailed || model["ports"] != nil || ["always", "unless-stopped"].contains(model.text("restart")))
+        service.isIdle = !container.isRunning && !isEssential && !paused.contains(container.id)
+        service.isDatabase =
+            container.mainProcess.map { Database.Engine(program: $0.program) != nil } ?? known?.isDatabase ?? false
+        // The host's own listeners would count too.
+        if model["network_mode"] == nil, container.isRunning {
+            service.listeningPorts = container.listeningPorts.filter(container.exposes)
+        }
+        service.model.set("scale", own.count > 1 ? .integer(own.count) : nil)
+        if model["deploy"] != nil { service.model.set("deploy", "replicas", nil) }
+        if own.count == 1, service.mayStoreHostName { service.model.set("hostname", .text(container.hostName)) }
+        deployment.services.append(service)
+    }
+
+    /// After `docker compose down`, its data was last written by what the last backup has found, or else by what its files
+    /// have. A service that lacks its image or a mount has never run.
+    private mutating func describeWithoutContainers() async {
+        for var service in former?.services ?? [] {
+            service.mounts.removeAll { $0.volume.map { deployment.volumes[$0] == nil } ?? !$0.source.exists }
+            service.mounts = service.mounts.map { mount(($0.link ?? $0.source), or: $0.volume, at: $0.target, isReadOnly: $0.isReadOnly) }
+            deployment.services.append(service)
+        }
+        for kind in ["networks", "secrets", "configs"] {
+            let known: [String: JSON] = former?.model.entries(kind) ?? [:]
+            deployment.model.set(kind, .object(deployment.model.entries(kind).merging(known) { $1 }))
+        }
+        guard deployment.services.isEmpty else { return }
+        for (name, model) in declared.sorted(by: { $0.key < $1.key }) where model["profiles"] == nil {
+            let mounts: [Deployment.Mount?] = mounts(declaredBy: model)
+            guard !mounts.contains(where: { $0 == nil }), let image = await docker.imageID(imageName(of: name, model)) else { continue }
+            var service = Deployment.Service(name: name, model: model, image: image, mounts: mounts.compactMap(\.self))
+            for (kind, folder) in ["secrets": "/run/secrets", "configs": ""] {
+                for use in model.items(kind) {
+                    guard let file = deployment.model[[kind, use.text("source"), "file"]]?.string else { continue }
+                    let target: String = use["target"]?.string ?? use.text("source")
+                    service.mounts.append(mount(Directory(path: file), or: nil, at: target.hasPrefix("/") ? target : "\(folder)/\(target)", isReadOnly: true))
+                }
+            }
+            deployment.services.append(service)
+        }
+    }
+
+    /// The restore of a stopped project starts what ran before or, if that is unknown, all but the jobs.
+    private mutating func presumeStarted() {
+        let jobs: [String] = deployment.services.flatMap { service in
+            service.model.entries("depends_on").filter { $0.value["condition"] == "service_completed_successfully" }.keys
+        }
+        for (index, service) in deployment.services.enumerated() {
+            let isOptional: Bool = service.model["profiles"] != nil || jobs.contains(service.name)
+            deployment.services[index].isIdle = former?.service(named: service.name)?.isIdle ?? isOptional
+        }
+    }
+
+    /// A secret or config from a file is a mount, and one that is no longer declared cannot be created.
+    private mutating func separateSecrets() {
+        for kind in ["secrets", "configs"] {
+            let inline: [String: JSON] = (former?.model.entries(kind) ?? [:]).merging(deployment.model.entries(kind)) { $1 }
+                .filter { $0.value["file"] == nil }
+            deployment.model.set(kind, JSON.object(inline).ifSet)
+            for (index, service) in deployment.services.enumerated() {
+                let used: [JSON] = service.model.items(kind).filter { inline[$0.text("source")] != nil }
+                deployment.services[index].model.set(kind, JSON.list(used).ifSet)
+            }
+        }
+    }
+
+    // MARK: Images
+
+    private func imageName(of service: String, _ model: JSON) -> String {
+        model["image"]?.string ?? "\(deployment.name)-\(service)"
+    }
+
+    private mutating func findImages() async {
+        let absent: [String] = declared.filter { deployment.service(named: $0.key) == nil && $0.value["profiles"] != nil }
+            .map { imageName(of: $0.key, $0.value) }
+        var others: [String: String] = [:]
+        for name in (deployment.services.flatMap(\.auxiliaryImages) + absent).unique {
+            others[name] = await docker.imageID(name)
+        }
+        deployment.otherImages = others
+        for (index, service) in deployment.services.enumerated() {
+            let tagged: String? = await docker.imageID(imageName(of: service.name, service.model))
+            deployment.services[index].hasLostTag = tagged == service.image ? nil : true
+        }
+    }
+
+    // MARK: Networks
+
+    /// Includes those from `docker network connect`, through which a proxy may reach a service.
+    private mutating func describeNetworks() async {
+        var used: [String: JSON] = [:]
+        for (index, service) in deployment.services.enumerated() {
+            guard let container = project.containers.first(where: { $0.id == service.container }) else {
+                for key in service.model.entries("networks").keys { used[key] = deployment.model[["networks", key]] }
+                continue
+            }
+            var joined: JSON = [:]
+            for (name, endpoint) in container.json.entries("NetworkSettings", "Networks").sorted(by: { $0.key < $1.key })
+            where service.model["network_mode"] == nil && !["bridge", "host", "none"].contains(name) {
+                var key: String? = used.first { $0.value.text("name") == name }?.key
+                if key == nil {
+                    let (own, definition): (String, JSON) = await network(named: name)
+                    key = used[own] == nil ? own : name
+                    used[key ?? own] = definition
+                }
+                var settings: JSON = service.model[["networks", key ?? name]]?.ifSet ?? [:]
+                let aliases: [String] = endpoint.strings("Aliases").unique.filter {
+                    !container.id.hasPrefix($0) && ![container.name, service.name].contains($0)
+                }
+                settings.set("aliases", JSON.list(aliases.map(JSON.text)).ifSet)
+                settings.set("ipv4_address", endpoint[["IPAMConfig", "IPv4Address"]]?.ifSet)
+                settings.set("ipv6_address", endpoint[["IPAMConfig", "IPv6Address"]]?.ifSet)
+                joined.set(key ?? name, settings)
+            }
+            deployment.services[index].model.set("networks", joined.ifSet)
+        }
+        deployment.model.set("networks", .object(used))
+        var external: [String: [String]] = [:]
+        for name in used.values.filter({ $0["external"] == true }).map({ $0.text("name") }) {
+            external[name] = (try? await docker.inspect("network", [name]).first)?.networkOptions ?? former?.externalNetworks?[name]
+        }
+        deployment.externalNetworks = external.isEmpty ? nil : external
+    }
+
+    /// Its key, and the definition that agrees with the engine's network.
+    private func network(named name: String) async -> (key: String, definition: JSON) {
+        let found: JSON? = try? await docker.inspect("network", [name]).first
+        let subnets: [JSON] = found?.items("IPAM", "Config") ?? []
+        for model in [deployment.model, former?.model ?? [:]] {
+            for (key, definition) in model.entries("networks").sorted(by: { $0.key < $1.key }) where definition.text("name") == name {
+                let wanted: [String] = definition.items("ipam", "config").map { $0.text("subnet") }
+                let isFixed: Bool = project.containers.contains {
+                    $0.json[["NetworkSettings", "Networks", name, "IPAMConfig", "IPv4Address"]]?.ifSet != nil
+                }
+                let agrees: Bool = wanted.allSatisfy(subnets.map { $0.text("Subnet") }.contains) && !(isFixed && wanted.isEmpty)
+                if found == nil || definition["external"] == true || agrees { return (key, definition) }
+            }
+        }
+        guard let found, found.text("Labels", Container.projectLabel) == deployment.name else {
+            return ("connected-\(name)", ["name": .text(name), "external": true])
+        }
+        var definition: JSON = ["name": .text(name)]
+        for (key, field) in ["driver": "Driver", "driver_opts": "Options", "internal": "Internal", "enable_ipv6": "EnableIPv6"] {
+            definition.set(key, found[field]?.ifSet)
+        }
+        let ranges: [JSON] = subnets.map { range in
+            .object(["subnet": "Subnet", "gateway": "Gateway", "ip_range": "IPRange"].compactMapValues { range[$0]?.ifSet })
+        }
+        // A subnet that the engine has chosen may be taken on another host.
+        let isChosen: Bool = !project.containers.contains { $0.json[["NetworkSettings", "Networks", name, "IPAMConfig"]]?.ifSet != nil }
+        if !isChosen { definition.set("ipam", "config", .list(ranges)) }
+        return (found.text("Labels", Deployment.networkLabel), definition)
+    }
+}
+
+extension JSON {
+    /// The options of `docker network create` for an inspected network.
+    fileprivate var networkOptions: [String] {
+        var options: [String] = ["--driver=\(text("Driver"))"] + entries("Options").map { "--opt=\($0)=\($1.string ?? "")" }
+        // Another project may own it, and Compose would refuse it without these.
+        options += entries("Labels").map { "--label=\($0)=\($1.string ?? "")" }
+        for (key, flag) in [("Internal", "internal"), ("EnableIPv6", "ipv6")] where self[key] == true {
+            options.append("--\(flag)")
+        }
+        for range in items("IPAM", "Config") {
+            for (key, flag) in [("Subnet", "subnet"), ("Gateway", "gateway"), ("IPRange", "ip-range")]
+            where !range.text(key).isEmpty {
+                options.append("--\(flag)=\(range.text(key))")
+            }
+        }
+        return options
+    }
+}
+
+extension Deployment.Service {
+    /// A service that uses Docker's socket may rely on the default instead, to find its own container.
+    fileprivate var mayStoreHostName: Bool {
+        [nil, "bridge"].contains(model["network_mode"]?.string) && model["uts"] == nil
+            && model[["environment", "DOCKER_HOST"]] == nil
+            && !mounts.contains { $0.source.path.hasSuffix("docker.sock") }
+            && mounts.contains { !$0.isReadOnly }
+    }
+}
