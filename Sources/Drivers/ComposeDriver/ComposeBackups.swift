@@ -96,7 +96,11 @@ package struct ComposeBackups: BackupDriver {
         try await copy(context).discard(isKnown: false)
         let record: ApplicationCopy.Record
         do throws(PortError) {
-            record = try await copy(context).restore(StoredBackup(restic: restic, backup: backup), continuedBy: next.map { StoredBackup(restic: restic, backup: $0) }, request)
+            record = try await copy(context).restore(
+                StoredBackup(restic: restic, backup: backup),
+                continuedBy: next.map { StoredBackup(restic: restic, backup: $0) },
+                request
+            )
         } catch {
             throw error.blamingBackup(inDrill: context.isTest)
         }
@@ -104,9 +108,13 @@ package struct ComposeBackups: BackupDriver {
         let untested: [String] = IsolatedModel(record.manifest, untested: site.definition.untested ?? []).untested
         if !untested.isEmpty { warnings.insert("not tested: \(untested.joined(separator: ", "))", at: 0) }
         if isRolled {
-            context.print("the databases are those of \(request.selection.reaches); files are those of \(request.selection.point.time), and those that had been added by then")
+            context.print(
+                "the databases are those of \(request.selection.reaches); files are those of \(request.selection.point.time), and those that had been added by then"
+            )
         }
-        if request.queries.isEmpty, !record.manifest.pages(or: site.definition.checks).contains(where: { $0.check.contains != nil }) {
+        if request.queries.isEmpty,
+            !record.manifest.pages(or: site.definition.checks).contains(where: { $0.check.contains != nil })
+        {
             context.print("nothing has read its data: add a page with contains to \(site.setting).checks")
         }
         var restored = RestoredCopy(

@@ -51,7 +51,11 @@ extension MySQLServer: OnlineEngine {
             let files: [String] = try recovery.root.appending(recovery.log).entries().map { "\(recovery.log)/\($0)" }
             // A loaded server has no GTID mode of its own. This one accepts transactions with and without an ID.
             try await LogReplay(copy: copy, owner: nil, context: recovery.context, root: recovery.root.path)
-                .run(files, until: recovery.end, adding: copy.client.flavor.isMariaDB ? [] : ["--gtid-mode=OFF_PERMISSIVE"])
+                .run(
+                    files,
+                    until: recovery.end,
+                    adding: copy.client.flavor.isMariaDB ? [] : ["--gtid-mode=OFF_PERMISSIVE"]
+                )
         }
         return try await load(
             dump,

@@ -54,7 +54,8 @@ extension PostgresEngine: OnlineEngine {
             let point: String = "\(Self.restorePoint)-\(UInt64.random(in: 0 ... .max))"
             try await session.rows("SELECT pg_create_restore_point('\(point)'), txid_current();")
             cut.reach(.fixed)
-            let last: String = try await session.rows("SELECT '=', pg_walfile_name(pg_current_wal_lsn());").first?.first ?? ""
+            let last: String =
+                try await session.rows("SELECT '=', pg_walfile_name(pg_current_wal_lsn());").first?.first ?? ""
             for (file, text) in ["backup_label": label.joined(separator: "\n"), Self.restorePoint: point] {
                 try DurableFile.replace("\(log.spool)/\(file)", with: Array("\(text.trimmed)\n".utf8))
             }
@@ -63,7 +64,8 @@ extension PostgresEngine: OnlineEngine {
     }
 
     /// The session's slot protects the backup's own segments. Only `wal_keep_size` protects earlier ones.
-    private func keepWAL(from first: String, through last: String, _ log: LogCapture) async throws(PortError) -> LogLink {
+    private func keepWAL(from first: String, through last: String, _ log: LogCapture) async throws(PortError) -> LogLink
+    {
         let wal: Directory = log.data.appending("pg_wal")
         // Two restores of one backup get the same timeline, but not the same directory.
         let history: String = log.data.appending("global").identity ?? ""
@@ -72,11 +74,15 @@ extension PostgresEngine: OnlineEngine {
         guard segments.contains(first), segments.last == last else {
             throw place.refusal("\(wal) lacks the WAL from \(first) to \(last); take the backup again")
         }
-        try await log.keep((segments.filter { $0 >= first } + names.filter { $0.hasSuffix(".history") }).map { "\(wal)/\($0)" })
+        try await log.keep(
+            (segments.filter { $0 >= first } + names.filter { $0.hasSuffix(".history") }).map { "\(wal)/\($0)" }
+        )
         guard let since = segments.first(where: { "\($0)@\(history)" == log.since }) else {
             return LogLink(mark: "\(last)@\(history)")
         }
-        let copied: Void? = try? await log.keep(segments.filter { (since..<max(since, first)).contains($0) }.map { "\(wal)/\($0)" })
+        let copied: Void? = try? await log.keep(
+            segments.filter { (since..<max(since, first)).contains($0) }.map { "\(wal)/\($0)" }
+        )
         // The server recycles the oldest segment first, and renames it before it overwrites it.
         return LogLink(mark: "\(last)@\(history)", continues: copied != nil && wal.appending(since).exists)
     }
@@ -154,7 +160,8 @@ extension PostgresEngine {
 
     /// They override `postgresql.auto.conf`. Without workers, no extension runs its jobs.
     private static let recoveryOptions: [String] = [
-        "listen_addresses=", "port=5432", "ssl=off", "fsync=off", "archive_mode=off", "hot_standby=off", "autovacuum=off",
+        "listen_addresses=", "port=5432", "ssl=off", "fsync=off", "archive_mode=off", "hot_standby=off",
+        "autovacuum=off",
         "logging_collector=off", "log_destination=stderr", "synchronous_standby_names=", "max_worker_processes=0",
         "shared_buffers=128MB", "huge_pages=off", "max_locks_per_transaction=1024", "recovery_target_action=promote",
         "recovery_target_timeline=current",

@@ -106,7 +106,9 @@ package struct ScheduledBackup: Sendable {
     }
 
     /// The same set, with the command that takes a backup at once.
-    package var atOnce: ScheduledBackup { ScheduledBackup(schedule: schedule, command: command.filter { $0 != "--if-due" }) }
+    package var atOnce: ScheduledBackup {
+        ScheduledBackup(schedule: schedule, command: command.filter { $0 != "--if-due" })
+    }
 
     /// - Returns: its summary; `nil` on a standby.
     package func run() async throws(PortError) -> String? {

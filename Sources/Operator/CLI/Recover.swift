@@ -73,11 +73,14 @@ struct RecoverCommand: RunnableCommand, Sendable {
             try await BlankServer(for: files, on: try environment.requireHost()).requirePackages()
             guard dryRun else { continue }
             let newest: String = stored.period.upperBound.text
-            environment.print(StyledText("\(sheet.location) has the plan of \(files.plan.application), and a backup of \(newest)"))
+            environment.print(
+                StyledText("\(sheet.location) has the plan of \(files.plan.application), and a backup of \(newest)")
+            )
         }
         if dryRun { return }
         var pending: [RepositorySearch.Found] = all.filter { all.count == 1 || !$0.files.paths.isRecovered }
-        for name in all.map(\.files.plan.application) where !pending.contains(where: { $0.files.plan.application == name }) {
+        for name in all.map(\.files.plan.application)
+        where !pending.contains(where: { $0.files.plan.application == name }) {
             environment.print(StyledText("\(name) is already on this server"))
         }
         var failures: [String] = []
@@ -85,7 +88,9 @@ struct RecoverCommand: RunnableCommand, Sendable {
         for isRestoring in [true, false] {
             for (stored, files) in pending {
                 do throws(CommandFailure) {
-                    try await isRestoring ? restore(stored, files, by: sheet, opening: open, in: environment) : resumeBackups(of: files, in: environment)
+                    try await isRestoring
+                        ? restore(stored, files, by: sheet, opening: open, in: environment)
+                        : resumeBackups(of: files, in: environment)
                 } catch {
                     if all.count == 1 || Task.isCancelled { throw error }
                     environment.warn("\(files.plan.application): \(error.message)")
@@ -95,7 +100,10 @@ struct RecoverCommand: RunnableCommand, Sendable {
             }
         }
         guard failures.isEmpty else {
-            throw CommandFailure(.failed, "the recovery of \(failures.joined(separator: ", ")) is not finished; see above, and repeat this command")
+            throw CommandFailure(
+                .failed,
+                "the recovery of \(failures.joined(separator: ", ")) is not finished; see above, and repeat this command"
+            )
         }
     }
 

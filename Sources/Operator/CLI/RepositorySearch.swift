@@ -26,18 +26,44 @@ struct RepositorySearch {
                 found.append((stored, files))
             } catch {
                 // An earlier plan is no substitute for the newest.
-                if found.isEmpty || stored.isCompose { throw error }
+                guard stored.isCompose else { if found.isEmpty { throw error } else { continue } }
+                environment.warn("the backups \(stored.backup?.rawValue ?? "") are not recovered: \(error.message)")
             }
         }
         let names: [ApplicationID] = found.map(\.files.plan.application).unique
         let isUnambiguous: Bool = names.count == 1 || found.allSatisfy(\.stored.isCompose)
-        let usual: [ApplicationID] = sheet.application.map { [$0] } ?? (isUnambiguous ? names.sorted { $0.rawValue < $1.rawValue } : [])
+        let usual: [ApplicationID] =
+            sheet.application.map { [$0] } ?? (isUnambiguous ? current(among: found, warns: named.isEmpty) : [])
         let wanted: [ApplicationID] = named.isEmpty ? usual : named.unique
         let chosen: [Found] = wanted.compactMap { name in found.first { $0.files.plan.application == name } }
         if !chosen.isEmpty, chosen.count == wanted.count { return chosen }
+        guard !names.isEmpty else { throw CommandFailure(.failed, "\(sheet.location) has no usable plan") }
         let present: String = names.map(\.rawValue).sorted().joined(separator: ", ")
-        throw CommandFailure(.failed, "\(sheet.location) has the plans of \(present); choose among them with --application")
+        throw CommandFailure(
+            .failed,
+            "\(sheet.location) has the plans of \(present); choose among them with --application"
+        )
     }
+
+    /// The newest first. A project that was removed long ago may have had the ports and names of its successor.
+    private func current(among found: [Found], warns: Bool) -> [ApplicationID] {
+        guard let newest = found.first?.stored.period.upperBound else { return [] }
+        let retired: [Found] = found.filter {
+            $0.stored.isCompose && newest - $0.stored.period.upperBound > Self.retirement
+        }
+        for (stored, files) in retired where warns {
+            let name: ApplicationID = files.plan.application
+            environment.warn(
+                "\(name) has had no backup since \(stored.period.upperBound.text); to recover it too, add --application \(name)"
+            )
+        }
+        return found.prefix { one in !retired.contains { $0.stored.backup == one.stored.backup } }.map(
+            \.files.plan.application
+        ).unique
+    }
+
+    /// Longer than any schedule of `holdfast init`.
+    private static let retirement: Duration = .seconds(8 * 86_400)
 
     private func candidates() async throws(CommandFailure) -> [StoredApplication] {
         let host: any StandaloneHost = try environment.requireHost()

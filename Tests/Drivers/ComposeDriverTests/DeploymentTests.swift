@@ -87,7 +87,7 @@ struct DeploymentTests {
             Deployment.Service(named: "web", ["ports": ports]),
         ]
         let check = try JSONDecoder().decode(ComposeDefinition.Check.self, from: JSONEncoder().encode(["url": url]))
-        let found: String = check.target(among: services).map { "\($0.service):\($0.port)" } ?? "none"
+        let found: String = check.page(among: services).map { "\($0.service):\($0.port)" } ?? "none"
         #expect(found == expected)
     }
 

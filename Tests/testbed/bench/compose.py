@@ -1,6 +1,7 @@
 """A Compose application is backed up, and recovered on a blank server: by Holdfast, and by hand-typed commands."""
 
 import argparse
+import itertools
 import json
 import os
 import sys
@@ -42,8 +43,22 @@ docker compose exec -T db psql -U blog -c ANALYZE
 sync --file-system /srv
 docker compose up --wait
 """
-FIGURES = {"holdfast": "holdfast recover", "by_hand": "recovery by hand", "dump": "downtime with a dump",
-           "cold_copy": "downtime with cold_copy"}
+FIGURES = {"holdfast": "holdfast recover", "by_hand": "recovery by hand", "wait": "longest request during a backup",
+           "frozen": "the same with a frozen database", "backup": "a backup"}
+#: Writes records until /srv/writing is gone, and prints the number, the status and the seconds of each.
+CLIENT = """
+import itertools, os, sys, time, urllib.request
+for number in itertools.takewhile(lambda _: os.path.exists("/srv/writing"), itertools.count(int(sys.argv[1]))):
+    begin = time.monotonic()
+    try:
+        status = urllib.request.urlopen(sys.argv[2] + str(number), f"the file of record {number}".encode(), 60).status
+    except OSError:
+        status = 0
+    print(number, status, time.monotonic() - begin)
+    time.sleep(0.02)
+"""
+#: Prints the rows that lack their file.
+ORPHANS = "psql -Atc 'SELECT number FROM posts' | while read -r n; do grep -qx \"the file of record $n\" /uploads/$n.txt || echo $n; done"
 
 
 def add_command(commands: Any) -> None:
@@ -67,23 +82,22 @@ def report(facts: dict[str, Any]) -> None:
     print(f"  Holdfast takes {facts['ratio']:.2f} times as long as the commands, which do not verify a copy first")
 
 
-def downtime(backup: Callable[[], object], serves: Callable[[], bool]) -> float:
-    """The longest time between two answers to a client."""
-    longest, last = 0.0, time.monotonic()
+def under_load(backup: Callable[[], object], blog: Blog, first: int) -> tuple[float, float]:
+    """The longest request, and the time of the backup. pgbench changes rows throughout the database meanwhile."""
+    blog.shell("touch /srv/writing")
+    blog.compose("exec", "--detach", "db", "sh", "-c",
+                 "touch /tmp/writing; while [ -e /tmp/writing ]; do pgbench -U blog --no-vacuum --rate=50 --time=2 blog; done")
     with ThreadPoolExecutor(1) as pool:
-        taken = pool.submit(backup)
-
-        def has_ended() -> bool:
-            nonlocal longest, last
-            if is_taken := taken.done():
-                taken.result()
-            if not serves():
-                return False
-            longest, last = max(longest, time.monotonic() - last), time.monotonic()
-            return is_taken
-
-        wait_for("the backup to end", has_ended, LONGEST)
-    return round(longest, 2)
+        client = pool.submit(blog.engine.run, "python3", "-c", CLIENT, str(first), blog.url + blog.files)
+        begin = time.monotonic()
+        try:
+            backup()
+        finally:
+            took = time.monotonic() - begin
+            blog.shell("rm /srv/writing; docker exec blog-db-1 rm /tmp/writing")
+    requests = [line.split() for line in client.result().splitlines()]
+    expect(requests and all(status == "200" for _, status, _ in requests), f"none of {len(requests)} requests fails")
+    return round(max(float(seconds) for _, _, seconds in requests), 2), round(took, 2)
 
 
 def time_to_serve(recovery: Callable[[Engine], None], blog: Blog) -> float:
@@ -107,25 +121,33 @@ def compare(servers: Servers, megabytes: int, runs: int) -> dict[str, list[float
     def by_hand(script: str, engine: Engine) -> None:
         engine.run("bash", "-eo", "pipefail", "-c", RESTIC + script, "bash", servers.directory / "by-hand", plan.password)
 
-    def downtimes() -> list[float]:
-        # A recovery takes the repository over.
-        return [downtime(lambda: plan.run(*plan.take, "--take-over"), blog.serves) for _ in range(runs)]
+    def backups(name: str) -> None:
+        for _ in range(runs):
+            # A recovery takes the repository over.
+            wait, took = under_load(lambda: plan.run(*plan.take, "--take-over"), blog, next(firsts))
+            samples.setdefault(name, []).append(wait)
+            samples.setdefault("backup", []).extend([took] * (name == "wait"))
 
+    samples: dict[str, list[float]] = {}
+    firsts = itertools.count(1_000_000, 1_000_000)
+    backups("wait")
     by_hand(BACKUP, blog.engine)
-    samples = {"dump": downtimes()}
     contenders: dict[str, Callable[[Engine], None]] = {"holdfast": plan.recover, "by_hand": partial(by_hand, RECOVERY)}
     # They take turns, so that a change in the machine's load affects both.
     for number, name in enumerate([*contenders] * runs):
         recovered = blog.on(servers.add(f"blank{number}"))
         os.sync()
         samples.setdefault(name, []).append(time_to_serve(contenders[name], recovered))
-        counts = recovered.inside("web", "psql -Atc 'SELECT count(*) FROM pgbench_accounts'; ls /uploads | wc -l").split()
-        expect(counts == [str(scale * 100_000), str(files + 1)], f"{FIGURES[name]} brings back all rows and files")
+        counts = recovered.inside("web", "psql -Atc 'SELECT count(*) FROM pgbench_accounts'; ls /uploads | grep -cv txt").split()
+        expect(counts == [str(scale * 100_000), str(files)], f"{FIGURES[name]} brings back all rows and files")
+        expect(len(recovered.rows()) > 1 and not recovered.inside("web", ORPHANS), "every restored row has its file")
         recovered.engine.kill()
         remove(recovered.engine.directory)
         print(samples, file=sys.stderr, flush=True)
-    plan.configure(cold_copy=["db"])
-    return samples | {"cold_copy": downtimes()}
+    # With a replication slot, the server is frozen, and its changed files are copied.
+    blog.inside("db", "psql -U blog -c \"SELECT pg_create_physical_replication_slot('standby')\"")
+    backups("frozen")
+    return samples
 
 
 def main() -> None:

@@ -1,9 +1,10 @@
-"""Holds Holdfast after a chosen call of `docker`, so that a scenario can examine or break something at that moment."""
+"""Holds Holdfast after a chosen call of `docker` or another program, so that a scenario can examine or break something at that moment."""
 
 import os
 import signal
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
+from pathlib import Path
 
 from testbed.compose.engine import LONGEST, PACKAGES
 from testbed.compose.plans import Plan
@@ -15,9 +16,9 @@ MUTATING = "^(load|run|rm|stop|start|tag|(network|volume) (create|rm)|compose .*
 
 # Holdfast passes docker few variables, so the settings are part of the script.
 SHIM = """#!/bin/sh
-printf '%s\\n' "$*" | head -n 1 | grep -E '{pattern}' >>'{calls}' || exec '{docker}' "$@"
+printf '%s\\n' "$*" | head -n 1 | grep -E '{pattern}' >>'{calls}' || exec '{program}' "$@"
 number=$(wc -l <'{calls}')
-'{docker}' "$@"
+'{program}' "$@"
 code=$?
 if [ "$number" = {number} ]; then
     touch '{held}'
@@ -28,15 +29,15 @@ exit $code
 
 
 class Breakpoints:
-    def __init__(self, plan: Plan) -> None:
-        self.plan, self.directory = plan, plan.engine.directory
+    def __init__(self, plan: Plan, program: Path = PACKAGES / "usr/bin/docker") -> None:
+        self.plan, self.program, self.directory = plan, program, plan.engine.directory
         self.calls, self.held = self.directory / "calls", self.directory / "held"
 
     def watch(self, pattern: str, number: int = 0) -> None:
         """Lists the matching calls in `calls`, and holds the one with that number."""
         self.calls.write_text("")
-        script = SHIM.format(pattern=pattern, number=number, calls=self.calls, held=self.held, docker=PACKAGES / "usr/bin/docker")
-        self.plan.engine.run("install", "/dev/stdin", self.directory / "bin/docker", input=script)
+        script = SHIM.format(pattern=pattern, number=number, calls=self.calls, held=self.held, program=self.program)
+        self.plan.engine.run("install", "/dev/stdin", self.directory / "bin" / self.program.name, input=script)
 
     @contextmanager
     def after(self, pattern: str, words: tuple[str, ...], number: int = 1) -> Iterator[Program]:

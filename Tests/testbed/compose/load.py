@@ -17,6 +17,8 @@ class Load:
         self.acknowledged: list[int] = []
         self.refused: list[int] = []
         self.ended = threading.Event()
+        #: How many were acknowledged before the block.
+        self.earlier = 0
 
     @contextmanager
     def running(self) -> Iterator[None]:
@@ -25,6 +27,7 @@ class Load:
         thread.start()
         try:
             wait_for("the first writes", lambda: len(self.acknowledged) >= 3)
+            self.earlier = len(self.acknowledged)
             yield
             count = len(self.acknowledged)
             wait_for("a write after the backup", lambda: len(self.acknowledged) > count)
@@ -33,14 +36,14 @@ class Load:
             thread.join()
 
     def expect_recovered(self, project: Project) -> None:
-        """It has exactly those acknowledged writes that preceded the backup's pause, each with its file."""
-        expect(self.refused, "the client has noticed the pause")
-        found = [number for number in project.read() if number not in self.refused]
-        expect(any(found == [number for number in self.acknowledged if number < pause] for pause in self.refused),
-               f"the records {found} are those of {self.acknowledged} up to the pause")
+        """No write was refused, and it has exactly those up to one moment of the backup, each with its file."""
+        expect(not self.refused, f"the backup has refused no write: {self.refused}")
+        found = project.read()
+        expect(len(found) >= self.earlier and found == self.acknowledged[:len(found)],
+               f"the records {found} are those of {self.acknowledged} up to the cut")
 
     def _write(self) -> None:
-        for number in itertools.takewhile(lambda _: not self.ended.wait(0.5), itertools.count(1)):
+        for number in itertools.takewhile(lambda _: not self.ended.wait(0.2), itertools.count(1)):
             outcome = self.refused
             with suppress(Failure):
                 self.project.write(number)

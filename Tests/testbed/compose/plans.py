@@ -64,9 +64,9 @@ class Plan:
     def execution(self, action: str, name: str) -> None:
         self.run("executions", action, name, "--plan", self.file, "--reason", "a test")
 
-    def recover(self, blank: Engine) -> None:
+    def recover(self, blank: Engine, *options: str) -> None:
         expect(not blank.run("docker", "images", "--quiet"), "the new server has no images")
-        done = holdfast(blank, "recover", self.repository, "--password-file", str(self.password), "--source-stopped").must_be(DONE)
+        done = holdfast(blank, "recover", self.repository, "--password-file", str(self.password), "--source-stopped", *options).must_be(DONE)
         expect("to undo" not in done.text, "no undo is offered on a blank server")
 
     def manifest(self) -> Any:
@@ -74,10 +74,12 @@ class Plan:
         return json.loads(self.engine.run("restic", "--quiet", "--repo", self.repository, "--password-file", self.password,
                                           "dump", "--path=/application.json", "latest", "application.json"))
 
-    def expect_methods(self, dumped: list[str], copied: list[str]) -> None:
+    def expect_methods(self, **methods: list[str]) -> None:
+        """The services under `dumps`, `hotCopies` and `coldCopies`. What is not named is empty."""
         manifest = self.manifest()
-        found = [dump["service"] for dump in manifest["dumps"]], manifest["coldCopies"]
-        expect((found[0], list(found[1])) == (dumped, copied), f"{dumped} is dumped and {copied} is copied: {found}")
+        found = {key: [one["service"] for one in manifest.get(key, [])] for key in ("dumps", "hotCopies")}
+        found["coldCopies"] = list(manifest["coldCopies"])
+        expect({key: names for key, names in found.items() if names} == methods, f"the methods are {methods}: {found}, {manifest['coldCopies']}")
 
     def expect_no_copy(self) -> None:
         left = self.project.shell("docker ps -aqf label=holdfast.copy; docker network ls -qf label=holdfast.copy;"

@@ -33,10 +33,18 @@ struct CoverageGap: Hashable, Sendable {
             case .unmounted: ("\(place) of \(service), which is not on a volume", "move it to a volume")
             case .memory: ("what \(service) holds in memory", "start it with all its settings, including any password")
             case .volatile: ("the rows of the unlogged table \(place) in \(service)", "run ALTER TABLE … SET LOGGED")
-            case .image: ("the image \(place), so a recovery needs its registry", "build or pull it anew, and recreate \(service)")
+            case .image:
+                (
+                    "the image \(place), so a recovery needs its registry",
+                    "build or pull it anew, and recreate \(service)"
+                )
             case .mount: ("\(place) of \(service), a mount of an unknown type", "back it up separately")
             case .setting: ("the setting \(place) of \(service), without which drills run it", "test it yourself")
-            case .page: ("the page \(place), whose check production fails", "repair \(service), or correct backups.\(set).compose.checks")
+            case .page:
+                (
+                    "the page \(place), whose check production fails",
+                    "repair \(service), or correct backups.\(set).compose.checks"
+                )
             }
         let subject: String = "\(set)/\(service)/\(place.trimmingPrefix("/"))"
         guard kind != .page, kind != .setting else {
@@ -57,7 +65,11 @@ struct CoverageGap: Hashable, Sendable {
         (fact ?? "").split(separator: separator).compactMap { (entry: Substring) -> CoverageGap? in
             let fields: [String] = entry.split(separator: ":", maxSplits: 2).map { String($0) }
             guard fields.count == 3, let kind = Kind(rawValue: fields[0]) else { return nil }
-            return CoverageGap(kind: kind, service: fields[1], place: fields[2].replacing(escapedSeparator, with: separator))
+            return CoverageGap(
+                kind: kind,
+                service: fields[1],
+                place: fields[2].replacing(escapedSeparator, with: separator)
+            )
         }
     }
 
@@ -104,7 +116,9 @@ extension Deployment.Service {
     /// Its keys and mounts that Holdfast does not know. A restore keeps them.
     var unknownSettings: [CoverageGap] {
         let keys: [String] = model.members.keys.filter { !$0.hasPrefix("x-") && !IsolatedModel.knows($0) }.sorted()
-        let mounts: [JSON] = model.items("volumes").filter { !["bind", "volume", "tmpfs", "image"].contains($0.text("type")) }
+        let mounts: [JSON] = model.items("volumes").filter {
+            !["bind", "volume", "tmpfs", "image"].contains($0.text("type"))
+        }
         return keys.map { CoverageGap(kind: .setting, service: name, place: $0) }
             + mounts.map { CoverageGap(kind: .mount, service: name, place: $0.text("target")) }
     }

@@ -38,9 +38,11 @@ struct Discovery: Sendable {
     /// The services that the cut neither freezes nor stops.
     var keptRunning: [String] {
         let volatile: [String] = memoryStores.compactMap { if case .none = $0.value.coverage { $0.key } else { nil } }
-        // A service without files could write to two databases between their snapshots.
-        let isSpared: Bool = hold == .freeze && snapshotted.count < 2
-        let others: [Deployment.Service] = deployment.services.filter { hold == .none || isSpared && !manifest.hasData($0) }
+        // A service without files could write to two databases between their snapshots, or keep a frozen one busy.
+        let isSpared: Bool = hold == .freeze && snapshotted.count < 2 && manifest.coldCopies.isEmpty
+        let others: [Deployment.Service] = deployment.services.filter {
+            hold == .none || isSpared && !manifest.hasData($0)
+        }
         return snapshotted + volatile + namespaceOwners + others.map(\.name)
     }
 
@@ -68,7 +70,11 @@ struct Discovery: Sendable {
         gaps += deployment.externalData
         manifest.warnings = manifest.hostRequirements.map { "a recovery on another host needs \($0)" }
         manifest.warnings += project.containers.compactMap { $0.hostNameWarning(in: model) }
-        if let defect { manifest.warnings.append("the Compose files cannot be read, so the backup describes only the containers: \(defect.message)") }
+        if let defect {
+            manifest.warnings.append(
+                "the Compose files cannot be read, so the backup describes only the containers: \(defect.message)"
+            )
+        }
         for service in deployment.services {
             for address in service.hostAddresses {
                 manifest.warnings.append(
@@ -108,13 +114,18 @@ struct Discovery: Sendable {
         let remedy: String = "run docker compose up --detach there or, if its data is lost, restore a backup"
         guard !site.hasStandby, !deployment.services.isEmpty else {
             let cause: String = defect.map { " (\($0.message))" } ?? ""
-            throw PortError(.rejected, "no container of a project in \(project.directory) is running\(cause); \(remedy)")
+            throw PortError(
+                .rejected,
+                "no container of a project in \(project.directory) is running\(cause); \(remedy)"
+            )
         }
-        guard let former, former.deployment.directory == deployment.directory, former.deployment.name == deployment.name else { return }
-        for mount in former.deployment.services.flatMap(\.mounts) where !mount.isReadOnly {
-            guard let store = former.store(of: mount), store.omission == nil else { continue }
-            let isLost: Bool = mount.volume.map { former.deployment.key(ofVolume: $0) != nil && deployment.volumes[$0] == nil } ?? !mount.source.exists
-            guard isLost, project.containers.isEmpty else { continue }
+        guard let former, former.deployment.directory == deployment.directory, former.deployment.name == deployment.name
+        else { return }
+        for case (let mount, let service?) in former.deployment.allMounts
+        where project.containers.isEmpty && !mount.isReadOnly {
+            guard let store = former.store(of: mount), store.omission == nil, !mount.source.exists,
+                service.isDatabase || mount.volume.map({ former.deployment.key(ofVolume: $0) != nil }) ?? true
+            else { continue }
             throw PortError(.rejected, "\(store.label) of the project in \(project.directory) is gone; \(remedy)")
         }
     }
@@ -122,7 +133,11 @@ struct Discovery: Sendable {
     private mutating func examineMemoryStore(_ service: Deployment.Service) async {
         let omitted: [Directory] = manifest.omitted
         guard let container = project.containers(of: service.name).first(where: \.isRunning),
-            let store = await MemoryStore(container, site.docker, saved: { service.source(of: $0).flatMap { $0.isWithin(omitted) ? nil : $0 } })
+            let store = await MemoryStore(
+                container,
+                site.docker,
+                saved: { service.source(of: $0).flatMap { $0.isWithin(omitted) ? nil : $0 } }
+            )
         else { return }
         memoryStores[service.name] = store
         for index in deployment.services.indices where deployment.services[index].name == service.name {
@@ -285,17 +300,22 @@ struct Discovery: Sendable {
         guard !data.isWithin(manifest.omitted) else { return }
         if let path = container.unmountedDatabaseFile(of: process, kind, mounts: service.mounts) { throw refusal(path) }
         var obstacle: String? = site.definition.coldCopy?.contains(service.name) == true ? "cold_copy names it" : nil
-        if service.mounts.contains(where: { Directory(path: $0.target) != inner && inner.contains(Directory(path: $0.target)) }) {
+        if service.mounts.contains(where: {
+            Directory(path: $0.target) != inner && inner.contains(Directory(path: $0.target))
+        }) {
             obstacle = "it has mounts inside its data directory"
         }
         if hold == .stop, let owner = project.containers.first(where: container.joins) {
             obstacle = "it shares a namespace of \(owner.service)"
         }
-        if obstacle == nil, let status = data.attributes, let server = try? await kind.server(in: container, site.docker) {
+        if obstacle == nil, let status = data.attributes,
+            let server = try? await kind.server(in: container, site.docker)
+        {
             let online: (any OnlineEngine)? = server as? any OnlineEngine
             var probe: DumpProbe? = try? await online?.probeOnline(data: inner.path)
             var isHot: Bool = kind.online?.transientFiles != nil
-            if case .exact? = probe {} else if hold == .none {
+            if case .exact? = probe {
+            } else if hold == .none {
                 (probe, isHot) = (try? await server.probe(data: inner.path), false)
             } else if online == nil {
                 probe = .obstacle("its dumps have no snapshot")
@@ -303,7 +323,13 @@ struct Discovery: Sendable {
             if case .obstacle(let reason)? = probe { obstacle = reason }
             if case .exact(let settings)? = probe {
                 let owner: String = "\(status.st_uid):\(status.st_gid)"
-                let database = Database(service: service.name, engine: kind, data: data, owner: owner, settings: settings)
+                let database = Database(
+                    service: service.name,
+                    engine: kind,
+                    data: data,
+                    owner: owner,
+                    settings: settings
+                )
                 guard isHot else { return manifest.dumps.append(database) }
                 manifest.hotCopies = (manifest.hotCopies ?? []) + [database]
                 return await findVolatileTables(in: service.name, online)
@@ -318,7 +344,10 @@ struct Discovery: Sendable {
         }
         manifest.coldCopies[service.name] = reason
         guard hold == .freeze else { return }
-        await findVolatileTables(in: service.name, try? await kind.server(in: container, site.docker) as? any OnlineEngine)
+        await findVolatileTables(
+            in: service.name,
+            try? await kind.server(in: container, site.docker) as? any OnlineEngine
+        )
     }
 
     private mutating func findVolatileTables(in service: String, _ server: (any OnlineEngine)?) async {

@@ -42,14 +42,19 @@ struct MemoryStore: Sendable {
         password =
             given.map { variables[$0.filter { !"${}".contains($0) }] ?? String($0) }
             ?? ["REDIS_PASSWORD", "VALKEY_PASSWORD"].firstNonNil { variables[$0] } ?? ""
-        (place, client) = (docker.place(container.id, named: container.service), server.program.replacing("-server", with: "-cli"))
+        (place, client) = (
+            docker.place(container.id, named: container.service), server.program.replacing("-server", with: "-cli")
+        )
         guard server.program != "memcached", let directory = saved(Directory(path: server.directory)) else { return }
-        let answer: String? = try? await ask("cli config get save; cli config get appendonly; cli config get dbfilename; cli info commandstats")
+        let answer: String? = try? await ask(
+            "cli config get save; cli config get appendonly; cli config get dbfilename; cli info commandstats"
+        )
         let file: Substring? = answer?.firstMatch(of: #/(?m)^dbfilename\n(.+)/#)?.1
         let settings: String = file == nil ? arguments : answer ?? ""
         if settings.contains(#/appendonly\s+["']?yes/#) {
             let isChanged: Bool =
-                settings.contains("cmdstat_config|set:") && !settings.contains(#/cmdstat_config\|rewrite:.*failed_calls=0/#)
+                settings.contains("cmdstat_config|set:")
+                && !settings.contains(#/cmdstat_config\|rewrite:.*failed_calls=0/#)
             coverage = isChanged ? .none(.reconfigured) : .files
         } else if settings.contains(#/(?m)save\s(""|''|$)/#) {
             coverage = .none(.noPersistence)
@@ -65,7 +70,9 @@ struct MemoryStore: Sendable {
         try await cut.awaitFiles()
         try await ask("settle")
         try await cut.awaitHold()
-        try await ask("until cli bgsave | grep -q 'saving started'; do cli info persistence | grep -q '_in_progress:1' || exit 1; sleep 0.02; done")
+        try await ask(
+            "until cli bgsave | grep -q 'saving started'; do cli info persistence | grep -q '_in_progress:1' || exit 1; sleep 0.02; done"
+        )
         cut.reach(.fixed)
         guard try await ask("settle; cli info persistence").contains("rdb_last_bgsave_status:ok") else {
             throw place.refusal("BGSAVE has failed; see its log")
@@ -79,7 +86,11 @@ struct MemoryStore: Sendable {
             cli() { "$client" "$@" 2>/dev/null; }
             settle() { while cli info persistence | grep -q rdb_bgsave_in_progress:1; do sleep 0.05; done; }
             """
-        return try await (coverage == .none(.noVolume) ? place : place.patient).script("\(prelude)\n\(commands)", client, input: "\(password)\n")
+        return try await (coverage == .none(.noVolume) ? place : place.patient).script(
+            "\(prelude)\n\(commands)",
+            client,
+            input: "\(password)\n"
+        )
     }
 
     private static let shells: Set<String> = ["sh", "ash", "dash", "bash"]

@@ -46,7 +46,9 @@ extension ComposeBackups {
         survey.frozenBytes = await found.frozenBytes()
         var logs: [String] = []
         for database in manifest.databases {
-            guard let obstacle = try await (found.server(of: database) as? any OnlineEngine)?.logObstacle() else { continue }
+            guard let obstacle = try await (found.server(of: database) as? any OnlineEngine)?.logObstacle() else {
+                continue
+            }
             logs.append("\(database.service) can be restored only to the time of a backup: \(obstacle)")
         }
         survey.hasLog = !manifest.databases.isEmpty && manifest.coldCopies.isEmpty && logs.isEmpty
@@ -90,13 +92,20 @@ extension ComposeSite {
 }
 
 extension Discovery {
-    /// The size of the databases that are copied as files.
+    /// The size of the databases that are copied as files, and of other large files that are in use.
     fileprivate func frozenBytes() async -> UInt64 {
         var files: [Directory] = manifest.deployment.services.filter { manifest.coldCopies[$0.name] != nil }
             .flatMap(\.mounts).filter { !$0.isReadOnly && manifest.store(of: $0)?.omission == nil }.map(\.source)
         for store in manifest.savedStores { files += (try? await SQLiteFiles(in: store.path).find()) ?? [] }
+        let search: [String] =
+            ["find"] + manifest.roots.map(\.path) + ["-xdev", "-type", "f", "-size", "+64M", "-mmin", "-2"]
+        files += (await Command(search).outputLines(within: .seconds(100)) ?? []).filter { !$0.isEmpty }.map {
+            Directory(path: $0)
+        }
         var total: UInt64 = 0
-        for file in files.outermost where !file.isWithin(manifest.omitted) { total += await file.usedBytes() ?? 0 }
+        for file in files.outermost where !file.isWithin(manifest.omitted + manifest.databases.map(\.data)) {
+            total += await file.usedBytes() ?? 0
+        }
         return total
     }
 
@@ -116,11 +125,24 @@ extension Manifest {
         for (databases, kind) in [(dumps, "dump"), (hotCopies ?? [], "base backup and WAL")] {
             for database in databases {
                 let method: String = "\(database.engine.type.title) \(kind)"
-                items.append(ComposeSurvey.Item("database", database.service, bytes: await database.data.usedBytes(), method: method))
+                items.append(
+                    ComposeSurvey.Item(
+                        "database",
+                        database.service,
+                        bytes: await database.data.usedBytes(),
+                        method: method
+                    )
+                )
             }
         }
         for (service, reason) in coldCopies.sorted(by: { $0.key < $1.key }) {
-            items.append(ComposeSurvey.Item("database", service, method: "\(hold == .stop ? "stopped" : "frozen") and copied, because \(reason)"))
+            items.append(
+                ComposeSurvey.Item(
+                    "database",
+                    service,
+                    method: "\(hold == .stop ? "stopped" : "frozen") and copied, because \(reason)"
+                )
+            )
         }
         for store in stores {
             let kind: String = store.isDirectory ? "mount" : "file"
@@ -162,9 +184,11 @@ extension Manifest.Store.Omission {
 
 extension LiveProject {
     fileprivate func objection(to check: ComposeDefinition.Check, among tested: [Deployment.Service]) async -> String? {
-        guard let page = check.page(among: tested), let container = containers(of: page.service).first(where: \.isRunning)
+        guard let page = check.page(among: tested),
+            let container = containers(of: page.service).first(where: \.isRunning)
         else {
-            return "no running service that drills start publishes the port of \(check.url); use http://SERVICE:PORT/PATH"
+            return
+                "no running service that drills start publishes the port of \(check.url); use http://SERVICE:PORT/PATH"
         }
         return await page.objection(in: container)
     }

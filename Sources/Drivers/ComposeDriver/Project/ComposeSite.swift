@@ -33,11 +33,11 @@ struct ComposeSite: Sendable {
     func excludedPaths(in deployment: Deployment) -> [Directory] {
         (definition.exclude ?? []).flatMap { (entry: String) -> [Directory] in
             let inVolumes: [Directory] = deployment.allMounts.compactMap { (mount, service) -> Directory? in
-                    guard let volume = mount.volume else { return nil }
-                    let name: String? = [volume, deployment.label(of: mount, in: service)].first {
-                        "\(entry)/".hasPrefix("\($0)/")
-                    }
-                    return name.map { mount.source.appending(String(entry.dropFirst($0.count))) }
+                guard let volume = mount.volume else { return nil }
+                let name: String? = [volume, deployment.label(of: mount, in: service)].first {
+                    "\(entry)/".hasPrefix("\($0)/")
+                }
+                return name.map { mount.source.appending(String(entry.dropFirst($0.count))) }
             }.unique
             guard inVolumes.isEmpty else { return inVolumes }
             return [Directory(resolving: entry.hasPrefix("/") ? entry : "\(deployment.directory)/\(entry)")]

@@ -50,11 +50,13 @@ extension Container {
     }
 
     private static let configKeys: [String: String] = [
-        "user": "User", "working_dir": "WorkingDir", "domainname": "Domainname", "stop_signal": "StopSignal", "tty": "Tty",
+        "user": "User", "working_dir": "WorkingDir", "domainname": "Domainname", "stop_signal": "StopSignal",
+        "tty": "Tty",
         "stdin_open": "OpenStdin",
     ]
     private static let hostKeys: [String: String] = [
-        "privileged": "Privileged", "read_only": "ReadonlyRootfs", "init": "Init", "cap_add": "CapAdd", "cap_drop": "CapDrop",
+        "privileged": "Privileged", "read_only": "ReadonlyRootfs", "init": "Init", "cap_add": "CapAdd",
+        "cap_drop": "CapDrop",
         "dns": "Dns", "dns_opt": "DnsOptions", "dns_search": "DnsSearch", "extra_hosts": "ExtraHosts",
         "group_add": "GroupAdd", "sysctls": "Sysctls",
     ]
@@ -63,7 +65,10 @@ extension Container {
         var check: JSON = [:]
         check.set("test", found["Test"]?.ifSet)
         check.set("retries", found["Retries"]?.ifSet)
-        for (key, field) in ["interval": "Interval", "timeout": "Timeout", "start_period": "StartPeriod", "start_interval": "StartInterval"] {
+        for (key, field) in [
+            "interval": "Interval", "timeout": "Timeout", "start_period": "StartPeriod",
+            "start_interval": "StartInterval",
+        ] {
             check.set(key, found[field]?.ifSet?.int.map { .text("\($0 / 1000)us") })
         }
         return check
@@ -78,7 +83,8 @@ extension Container {
     /// The options of its mounts. ``Deployment/Service/mounts`` has the sources of those that keep data.
     private func volumes(declared: [JSON]) -> [JSON] {
         let requested: [JSON] = json.items("HostConfig", "Mounts")
-        return (json.items("Mounts") + requested.filter { $0["Type"] == "tmpfs" }).compactMap { (mount: JSON) -> (String, JSON)? in
+        return (json.items("Mounts") + requested.filter { $0["Type"] == "tmpfs" }).compactMap {
+            (mount: JSON) -> (String, JSON)? in
             let target: String = mount["Destination"]?.string ?? mount.text("Target")
             func isHere(_ path: String) -> Bool { Directory(path: path) == Directory(path: target) }
             let request: JSON? = requested.first { isHere($0.text("Target")) }

@@ -83,6 +83,17 @@ struct Deployment: Codable, Sendable {
         services.first { $0.image == id }.map(imageName) ?? otherImages?.first { $0.value == id }?.key ?? id
     }
 
+    /// Whether it depends on a database server of the project, or names one in a variable.
+    func usesDatabase(_ service: Service) -> Bool {
+        let words: [String] = service.model.entries("environment").values.flatMap { value in
+            (value.string ?? "").split { !$0.isLetter && !$0.isNumber && !"-_.".contains($0) }.map(String.init)
+        }
+        return services.contains { other in
+            other.isDatabase && other.name != service.name
+                && (service.dependencies + words).contains(where: other.hostNames.contains)
+        }
+    }
+
     func imageName(of service: Service) -> String { service.model["image"]?.string ?? "\(name)-\(service.name)" }
 
     func service(named name: String) -> Service? { services.first { $0.name == name } }
@@ -102,7 +113,9 @@ struct Deployment: Codable, Sendable {
 
     /// What a plain `docker compose up` also reads, if it exists. One that is newer than a backup would undo its restore.
     var implicitFiles: [Directory] {
-        guard files.contains(where: { directory.composeFiles("").contains(Directory(resolving: $0)) }) else { return [] }
+        guard files.contains(where: { directory.composeFiles("").contains(Directory(resolving: $0)) }) else {
+            return []
+        }
         return directory.composeFiles(".override") + [directory.appending(".env")]
     }
 

@@ -17,11 +17,22 @@ struct ProjectDescription {
     ///   - earlier: an earlier description, for what neither of these says.
     ///   - paused: the IDs of the containers that a backup has stopped.
     ///   - presumesStarted: whether a project that is wholly stopped is described as it would run.
-    init(of project: LiveProject, model: JSON?, after earlier: Deployment?, paused: String = "", presumesStarted: Bool = true) async throws(PortError) {
+    init(
+        of project: LiveProject,
+        model: JSON?,
+        after earlier: Deployment?,
+        paused: String = "",
+        presumesStarted: Bool = true
+    ) async throws(PortError) {
         let name: String = project.name ?? model?.text("name") ?? ""
         former = earlier?.directory == project.directory && earlier?.name == name ? earlier : nil
         (self.project, declared) = (project, model?.entries("services") ?? [:])
-        deployment = Deployment(name: name, directory: project.directory, model: model ?? former?.model ?? [:], services: [])
+        deployment = Deployment(
+            name: name,
+            directory: project.directory,
+            model: model ?? former?.model ?? [:],
+            services: []
+        )
         (deployment.files, deployment.environmentFiles) = (project.files, project.environmentFiles)
         deployment.model.set("services", nil)
         try await findVolumes()
@@ -44,17 +55,24 @@ struct ProjectDescription {
         let mounted: [String] = project.containers.filter { !$0.isOneOff }.flatMap { $0.json.items("Mounts") }
             .filter { $0["Type"] == "volume" }.map { $0.text("Name") }
         let named: [String] = deployment.model.entries("volumes").values.map { $0.text("name") }
+        // Compose leaves anonymous volumes behind when it removes their containers.
+        let left: [String] =
+            project.containers.isEmpty ? former?.services.flatMap(\.mounts).compactMap(\.volume) ?? [] : []
         let format: String = "--format={{.Name}} {{.Label \"\(Container.projectLabel)\"}}"
         let present: [String] = try await docker.lines(["volume", "ls", format]).compactMap { line in
             let fields: [String] = line.fields(separatedBy: " ")
-            return named.contains(fields[0]) || fields.last == deployment.name ? fields[0] : nil
+            return (named + left).contains(fields[0]) || fields.last == deployment.name ? fields[0] : nil
         }
         for json in try await docker.inspect("volume", (mounted + present).unique) {
             let (name, key): (String, String) = (json.text("Name"), json.text("Labels", Deployment.volumeLabel))
             deployment.volumes[name] = Deployment.Volume(json)
             // The files no longer have it, or give its key to another volume.
             guard !named.contains(name), !key.isEmpty else { continue }
-            deployment.model.set("volumes", deployment.model[["volumes", key]] == nil ? key : name, ["name": .text(name)])
+            deployment.model.set(
+                "volumes",
+                deployment.model[["volumes", key]] == nil ? key : name,
+                ["name": .text(name)]
+            )
         }
     }
 
@@ -64,14 +82,23 @@ struct ProjectDescription {
 
     /// `nil` for each whose source does not exist.
     private func mounts(declaredBy service: JSON) -> [Deployment.Mount?] {
-        service.items("volumes").filter { ["bind", "volume"].contains($0.text("type")) && $0["source"] != nil }.map { entry in
-            let volume: String? = entry["type"] == "volume" ? deployment.model.text("volumes", entry.text("source"), "name") : nil
-            let mount: Deployment.Mount = mount(Directory(path: entry.text("source")), or: volume, at: entry.text("target"), isReadOnly: entry["read_only"] == true)
+        service.items("volumes").filter { ["bind", "volume"].contains($0.text("type")) && $0["source"] != nil }.map {
+            entry in
+            let volume: String? =
+                entry["type"] == "volume" ? deployment.model.text("volumes", entry.text("source"), "name") : nil
+            let mount: Deployment.Mount = mount(
+                Directory(path: entry.text("source")),
+                or: volume,
+                at: entry.text("target"),
+                isReadOnly: entry["read_only"] == true
+            )
             return (volume.map { deployment.volumes[$0] != nil } ?? mount.source.exists) ? mount : nil
         }
     }
 
-    private func mount(_ written: Directory, or volume: String?, at target: String, isReadOnly: Bool) -> Deployment.Mount {
+    private func mount(_ written: Directory, or volume: String?, at target: String, isReadOnly: Bool)
+        -> Deployment.Mount
+    {
         let source: Directory = volume.flatMap { deployment.volumes[$0]?.path } ?? Directory(resolving: written.path)
         let link: Directory? = volume == nil && written != source ? written : nil
         return Deployment.Mount(source: source, target: target, isReadOnly: isReadOnly, volume: volume, link: link)
@@ -102,7 +129,8 @@ struct ProjectDescription {
         // A service that has crashed must not be left out of drills.
         let isEssential: Bool =
             model["profiles"] == nil
-            && (container.hasFailed || model["ports"] != nil || ["always", "unless-stopped"].contains(model.text("restart")))
+            && (container.hasFailed || model["ports"] != nil
+                || ["always", "unless-stopped"].contains(model.text("restart")))
         service.isIdle = !container.isRunning && !isEssential && !paused.contains(container.id)
         service.isDatabase =
             container.mainProcess.map { Database.Engine(program: $0.program) != nil } ?? known?.isDatabase ?? false
@@ -121,7 +149,9 @@ struct ProjectDescription {
     private mutating func describeWithoutContainers() async {
         for var service in former?.services ?? [] {
             service.mounts.removeAll { $0.volume.map { deployment.volumes[$0] == nil } ?? !$0.source.exists }
-            service.mounts = service.mounts.map { mount(($0.link ?? $0.source), or: $0.volume, at: $0.target, isReadOnly: $0.isReadOnly) }
+            service.mounts = service.mounts.map {
+                mount(($0.link ?? $0.source), or: $0.volume, at: $0.target, isReadOnly: $0.isReadOnly)
+            }
             deployment.services.append(service)
         }
         for kind in ["networks", "secrets", "configs"] {
@@ -131,13 +161,21 @@ struct ProjectDescription {
         guard deployment.services.isEmpty else { return }
         for (name, model) in declared.sorted(by: { $0.key < $1.key }) where model["profiles"] == nil {
             let mounts: [Deployment.Mount?] = mounts(declaredBy: model)
-            guard !mounts.contains(where: { $0 == nil }), let image = await docker.imageID(imageName(of: name, model)) else { continue }
+            guard !mounts.contains(where: { $0 == nil }), let image = await docker.imageID(imageName(of: name, model))
+            else { continue }
             var service = Deployment.Service(name: name, model: model, image: image, mounts: mounts.compactMap(\.self))
             for (kind, folder) in ["secrets": "/run/secrets", "configs": ""] {
                 for use in model.items(kind) {
                     guard let file = deployment.model[[kind, use.text("source"), "file"]]?.string else { continue }
                     let target: String = use["target"]?.string ?? use.text("source")
-                    service.mounts.append(mount(Directory(path: file), or: nil, at: target.hasPrefix("/") ? target : "\(folder)/\(target)", isReadOnly: true))
+                    service.mounts.append(
+                        mount(
+                            Directory(path: file),
+                            or: nil,
+                            at: target.hasPrefix("/") ? target : "\(folder)/\(target)",
+                            isReadOnly: true
+                        )
+                    )
                 }
             }
             deployment.services.append(service)
@@ -147,7 +185,8 @@ struct ProjectDescription {
     /// The restore of a stopped project starts what ran before or, if that is unknown, all but the jobs.
     private mutating func presumeStarted() {
         let jobs: [String] = deployment.services.flatMap { service in
-            service.model.entries("depends_on").filter { $0.value["condition"] == "service_completed_successfully" }.keys
+            service.model.entries("depends_on").filter { $0.value["condition"] == "service_completed_successfully" }
+                .keys
         }
         for (index, service) in deployment.services.enumerated() {
             let isOptional: Bool = service.model["profiles"] != nil || jobs.contains(service.name)
@@ -158,8 +197,17 @@ struct ProjectDescription {
     /// A secret or config from a file is a mount, and one that is no longer declared cannot be created.
     private mutating func separateSecrets() {
         for kind in ["secrets", "configs"] {
-            let inline: [String: JSON] = (former?.model.entries(kind) ?? [:]).merging(deployment.model.entries(kind)) { $1 }
-                .filter { $0.value["file"] == nil }
+            var all: [String: JSON] = (former?.model.entries(kind) ?? [:]).merging(deployment.model.entries(kind)) {
+                $1
+            }
+            // A container keeps the content with which it was created.
+            for service in former?.services ?? []
+            where deployment.service(named: service.name)?.container == service.container {
+                for name in service.model.items(kind).map({ $0.text("source") }) {
+                    all[name] = former?.model[[kind, name]] ?? all[name]
+                }
+            }
+            let inline: [String: JSON] = all.filter { $0.value["file"] == nil }
             deployment.model.set(kind, JSON.object(inline).ifSet)
             for (index, service) in deployment.services.enumerated() {
                 let used: [JSON] = service.model.items(kind).filter { inline[$0.text("source")] != nil }
@@ -175,8 +223,10 @@ struct ProjectDescription {
     }
 
     private mutating func findImages() async {
-        let absent: [String] = declared.filter { deployment.service(named: $0.key) == nil && $0.value["profiles"] != nil }
-            .map { imageName(of: $0.key, $0.value) }
+        let absent: [String] = declared.filter {
+            deployment.service(named: $0.key) == nil && $0.value["profiles"] != nil
+        }
+        .map { imageName(of: $0.key, $0.value) }
         var others: [String: String] = [:]
         for name in (deployment.services.flatMap(\.auxiliaryImages) + absent).unique {
             others[name] = await docker.imageID(name)
@@ -199,7 +249,8 @@ struct ProjectDescription {
                 continue
             }
             var joined: JSON = [:]
-            for (name, endpoint) in container.json.entries("NetworkSettings", "Networks").sorted(by: { $0.key < $1.key })
+            for (name, endpoint) in container.json.entries("NetworkSettings", "Networks").sorted(by: { $0.key < $1.key }
+            )
             where service.model["network_mode"] == nil && !["bridge", "host", "none"].contains(name) {
                 var key: String? = used.first { $0.value.text("name") == name }?.key
                 if key == nil {
@@ -221,7 +272,8 @@ struct ProjectDescription {
         deployment.model.set("networks", .object(used))
         var external: [String: [String]] = [:]
         for name in used.values.filter({ $0["external"] == true }).map({ $0.text("name") }) {
-            external[name] = (try? await docker.inspect("network", [name]).first)?.networkOptions ?? former?.externalNetworks?[name]
+            external[name] =
+                (try? await docker.inspect("network", [name]).first)?.networkOptions ?? former?.externalNetworks?[name]
         }
         deployment.externalNetworks = external.isEmpty ? nil : external
     }
@@ -231,12 +283,14 @@ struct ProjectDescription {
         let found: JSON? = try? await docker.inspect("network", [name]).first
         let subnets: [JSON] = found?.items("IPAM", "Config") ?? []
         for model in [deployment.model, former?.model ?? [:]] {
-            for (key, definition) in model.entries("networks").sorted(by: { $0.key < $1.key }) where definition.text("name") == name {
+            for (key, definition) in model.entries("networks").sorted(by: { $0.key < $1.key })
+            where definition.text("name") == name {
                 let wanted: [String] = definition.items("ipam", "config").map { $0.text("subnet") }
                 let isFixed: Bool = project.containers.contains {
                     $0.json[["NetworkSettings", "Networks", name, "IPAMConfig", "IPv4Address"]]?.ifSet != nil
                 }
-                let agrees: Bool = wanted.allSatisfy(subnets.map { $0.text("Subnet") }.contains) && !(isFixed && wanted.isEmpty)
+                let agrees: Bool =
+                    wanted.allSatisfy(subnets.map { $0.text("Subnet") }.contains) && !(isFixed && wanted.isEmpty)
                 if found == nil || definition["external"] == true || agrees { return (key, definition) }
             }
         }
@@ -244,14 +298,20 @@ struct ProjectDescription {
             return ("connected-\(name)", ["name": .text(name), "external": true])
         }
         var definition: JSON = ["name": .text(name)]
-        for (key, field) in ["driver": "Driver", "driver_opts": "Options", "internal": "Internal", "enable_ipv6": "EnableIPv6"] {
+        for (key, field) in [
+            "driver": "Driver", "driver_opts": "Options", "internal": "Internal", "enable_ipv6": "EnableIPv6",
+        ] {
             definition.set(key, found[field]?.ifSet)
         }
         let ranges: [JSON] = subnets.map { range in
-            .object(["subnet": "Subnet", "gateway": "Gateway", "ip_range": "IPRange"].compactMapValues { range[$0]?.ifSet })
+            .object(
+                ["subnet": "Subnet", "gateway": "Gateway", "ip_range": "IPRange"].compactMapValues { range[$0]?.ifSet }
+            )
         }
         // A subnet that the engine has chosen may be taken on another host.
-        let isChosen: Bool = !project.containers.contains { $0.json[["NetworkSettings", "Networks", name, "IPAMConfig"]]?.ifSet != nil }
+        let isChosen: Bool = !project.containers.contains {
+            $0.json[["NetworkSettings", "Networks", name, "IPAMConfig"]]?.ifSet != nil
+        }
         if !isChosen { definition.set("ipam", "config", .list(ranges)) }
         return (found.text("Labels", Deployment.networkLabel), definition)
     }
@@ -260,7 +320,8 @@ struct ProjectDescription {
 extension JSON {
     /// The options of `docker network create` for an inspected network.
     fileprivate var networkOptions: [String] {
-        var options: [String] = ["--driver=\(text("Driver"))"] + entries("Options").map { "--opt=\($0)=\($1.string ?? "")" }
+        var options: [String] =
+            ["--driver=\(text("Driver"))"] + entries("Options").map { "--opt=\($0)=\($1.string ?? "")" }
         // Another project may own it, and Compose would refuse it without these.
         options += entries("Labels").map { "--label=\($0)=\($1.string ?? "")" }
         for (key, flag) in [("Internal", "internal"), ("EnableIPv6", "ipv6")] where self[key] == true {

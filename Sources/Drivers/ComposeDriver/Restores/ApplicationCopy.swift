@@ -48,7 +48,9 @@ struct ApplicationCopy: Sendable {
     func store(_ record: Record) throws(PortError) { try file.write(record) }
 
     /// Takes no data from the live project. The `next` backup rolls it forward to the time that the request reaches.
-    func restore(_ backup: StoredBackup, continuedBy next: StoredBackup?, _ request: RestoreRequest) async throws(PortError) -> Record {
+    func restore(_ backup: StoredBackup, continuedBy next: StoredBackup?, _ request: RestoreRequest)
+        async throws(PortError) -> Record
+    {
         let (engine, manifest): (Docker.Engine, Manifest) = try await (site.docker.engine(), backup.manifest())
         guard manifest.architecture == engine.architecture else {
             throw PortError(
@@ -57,7 +59,12 @@ struct ApplicationCopy: Sendable {
             )
         }
         let relocation: Relocation? = try await Relocation(of: manifest.deployment, on: site)
-        let preserved: [Directory] = site.ownPaths + site.excludedPaths(in: manifest.deployment)
+        let adopted: [Directory] =
+            relocation == nil ? try await ComposeSite.adoptedPaths(of: manifest, site.docker) : []
+        for path in adopted where !isDrill {
+            context.print("warning: \(path) stays as it is, because another project runs on it")
+        }
+        let preserved: [Directory] = site.ownPaths + site.excludedPaths(in: manifest.deployment) + adopted
         let staging = Staging(
             manifest,
             engineRoot: engine.root,

@@ -29,7 +29,8 @@ extension ComposeBackups {
         where container.project == manifest.deployment.name || container.directory == directory {
             application.existing.append("the container \(container.name)")
         }
-        let staging = Staging(manifest, engineRoot: engine.root, label: "", preserving: [])
+        let adopted: [Directory] = try await ComposeSite.adoptedPaths(of: manifest, docker)
+        let staging = Staging(manifest, engineRoot: engine.root, label: "", preserving: adopted)
         let mounted: [Directory] = manifest.deployment.allMounts.map(\.mount.source)
         for store in manifest.savedStores where mounted.contains(store.path) && !manifest.isMaintainedByHost(store) {
             let path: Directory = staging.production(of: store.path)

@@ -96,7 +96,8 @@ struct ApplicationSwitch: Sendable {
     private func warnOfNewerImages(than deployment: Deployment) async {
         guard let model = try? await live().model() else { return }
         for service in deployment.services {
-            guard let image = service.model["image"]?.string, model[["services", service.name, "image"]]?.string ?? image != image
+            guard let image = service.model["image"]?.string,
+                model[["services", service.name, "image"]]?.string ?? image != image
             else { continue }
             copy.context.print("warning: before docker compose up, set the image of \(service.name) back to \(image)")
         }
@@ -132,7 +133,9 @@ struct ApplicationSwitch: Sendable {
         let running: Deployment? = tree == .original ? record.manifest.deployment : record.before?.deployment
         let page: Manifest.Page? = record.manifest.pages(or: site.definition.checks).first
         let url: String? = running.flatMap { page?.url(in: $0) } ?? site.definition.checks?.first?.url
-        return ["kept": kept.map(\.path).joined(separator: ", "), "summary": summary, "url": url].compactMapValues(\.self)
+        return ["kept": kept.map(\.path).joined(separator: ", "), "summary": summary, "url": url].compactMapValues(
+            \.self
+        )
     }
 
     private func live() async throws(PortError) -> LiveProject {
@@ -143,8 +146,11 @@ struct ApplicationSwitch: Sendable {
         let (live, restored): (LiveProject, Deployment) = (try await live(), record.manifest.deployment)
         let hadFiles: Bool = restored.files.allSatisfy { Directory(path: $0).exists }
         guard !live.containers.isEmpty else { return ApplicationCopy.Before(deployment: nil, hadFiles: hadFiles) }
-        for container in live.containers where container.isRunning && restored.service(named: container.service) == nil {
-            copy.context.print("warning: \(container.name) is not in the backup, so it is removed; an undo recreates it")
+        for container in live.containers where container.isRunning && restored.service(named: container.service) == nil
+        {
+            copy.context.print(
+                "warning: \(container.name) is not in the backup, so it is removed; an undo recreates it"
+            )
         }
         // The Compose file may be what was lost.
         let deployment: Deployment = try await ProjectDescription(
@@ -269,7 +275,8 @@ struct ApplicationSwitch: Sendable {
         }
     }
 
-    private func start(_ deployment: Deployment, dispensable: [String] = [], place: (Directory) -> Directory) async throws(PortError)
+    private func start(_ deployment: Deployment, dispensable: [String] = [], place: (Directory) -> Directory)
+        async throws(PortError)
         -> GeneratedProject
     {
         copy.context.print("starting the application")
@@ -312,7 +319,12 @@ struct ApplicationSwitch: Sendable {
         return project
     }
 
-    private func project(_ deployment: Deployment, images: [String: String], tagged: [String] = [], place: (Directory) -> Directory)
+    private func project(
+        _ deployment: Deployment,
+        images: [String: String],
+        tagged: [String] = [],
+        place: (Directory) -> Directory
+    )
         throws(PortError)
         -> GeneratedProject
     {

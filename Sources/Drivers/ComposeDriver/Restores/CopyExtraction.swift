@@ -43,14 +43,20 @@ struct CopyExtraction: Sendable {
         }
         for dump in manifest.dumps {
             copy.context.print("loading the dump of \(dump.service)")
-            let (data, step): (Directory, DatabaseRecovery) = (staging.place(of: dump.data, in: .loading), recovery(of: dump, spool: later))
-            results[dump.service] = try await FreeSpace(path: data.nearestExisting.path).bound { () async throws(PortError) in
+            let (data, step): (Directory, DatabaseRecovery) = (
+                staging.place(of: dump.data, in: .loading), recovery(of: dump, spool: later)
+            )
+            results[dump.service] = try await FreeSpace(path: data.nearestExisting.path).bound {
+                () async throws(PortError) in
                 try await step.load(from: backup, into: data)
             }
         }
         let spool: Directory = try await extraction.get()
         for dump in manifest.dumps {
-            try await dump.merge(staging.place(of: dump.data, in: .loading), into: staging.place(of: dump.data, in: .copy))
+            try await dump.merge(
+                staging.place(of: dump.data, in: .loading),
+                into: staging.place(of: dump.data, in: .copy)
+            )
         }
         for database in manifest.hotCopies ?? [] {
             copy.context.print("replaying the log of \(database.service)")
@@ -58,12 +64,20 @@ struct CopyExtraction: Sendable {
             // The next backup has the rest of the last segment.
             if let more = later?.appending(Manifest.log(of: database.service)) {
                 for name in try more.entries() where name.allSatisfy(\.isHexDigit) {
-                    try await BackupTool.run("mv", "-fT", "--", more.appending(name).path, step.log.appending(name).path)
+                    try await BackupTool.run(
+                        "mv",
+                        "-fT",
+                        "--",
+                        more.appending(name).path,
+                        step.log.appending(name).path
+                    )
                 }
             }
             results[database.service] = try await step.replay(on: staging.place(of: database.data, in: .copy))
         }
-        for (_, result) in results.sorted(by: { $0.key < $1.key }) { result.findings.bounded.forEach(copy.context.report) }
+        for (_, result) in results.sorted(by: { $0.key < $1.key }) {
+            result.findings.bounded.forEach(copy.context.report)
+        }
         try await addLaterFiles()
         try await scratch.remove()
         try requireStores()
@@ -80,12 +94,19 @@ struct CopyExtraction: Sendable {
                 continue
             }
             if await docker.imageID(name) == nil {
-                do throws(PortError) { try await docker.run(["pull", "--quiet", "--", name], within: CommandLimits.day) } catch {
-                    throw PortError(.unavailable, "the backup lacks the image \(name); build or load it, and try again: \(error.message)")
+                do throws(PortError) {
+                    try await docker.run(["pull", "--quiet", "--", name], within: CommandLimits.day)
+                } catch {
+                    throw PortError(
+                        .unavailable,
+                        "the backup lacks the image \(name); build or load it, and try again: \(error.message)"
+                    )
                 }
             }
             loaded[image] = await docker.imageID(name)
-            if !name.contains("@") { copy.context.print("warning: the backup lacks the image \(name), so today's version is used") }
+            if !name.contains("@") {
+                copy.context.print("warning: the backup lacks the image \(name), so today's version is used")
+            }
         }
         return loaded
     }
@@ -110,7 +131,10 @@ struct CopyExtraction: Sendable {
                 }
             }
             for (index, root) in manifest.roots.enumerated() where own.contains(root) {
-                try await ChangeLayers.apply(try await fetched.get().appending(Manifest.layers(ofRoot: index)), to: tree)
+                try await ChangeLayers.apply(
+                    try await fetched.get().appending(Manifest.layers(ofRoot: index)),
+                    to: tree
+                )
             }
             try await backup.applySQLiteCopies(to: tree, using: area.appending("sqlite-\(kind)"), cache: cache)
             try await cache.remove()
@@ -122,22 +146,45 @@ struct CopyExtraction: Sendable {
 
     private func extractContinuation() async throws(PortError) -> Directory? {
         guard let continuation else { return nil }
-        return try await extract(continuation.backup, continuation.manifest, into: .later, spool: scratch.appending("later"))
+        return try await extract(
+            continuation.backup,
+            continuation.manifest,
+            into: .later,
+            spool: scratch.appending("later")
+        )
     }
 
-    /// Files have no log. Those of the backup stay as they are, and those that the next one has in addition are added if
-    /// they had been written by then. The files of a database belong together, and so are left alone.
+    /// Files have no log. Those of the backup stay as they are. For the services that use a database, those that the next
+    /// backup has in addition are added, because restored rows may refer to them.
     private func addLaterFiles() async throws(PortError) {
         guard let continuation else { return }
-        let stores: [Directory] = manifest.deployment.services.filter { $0.isDatabase || $0.isMemoryStore == true }
-            .flatMap(\.mounts).filter { !$0.isReadOnly }.map(\.source)
-        let written: [Directory] = manifest.deployment.services.flatMap(\.mounts).filter { !$0.isReadOnly }.map(\.source)
-        for root in written.unique where !root.isWithin(stores + manifest.omitted) && root.isWithin(manifest.roots) {
-            try await LaterFiles.add(
+        let (deployment, next): (Deployment, Manifest) = (manifest.deployment, continuation.manifest)
+        func written(by services: [Deployment.Service]) -> [Directory] {
+            services.flatMap(\.mounts).filter { !$0.isReadOnly }.map(\.source).unique
+        }
+        let stores: [Directory] = written(by: deployment.services.filter { $0.isDatabase || $0.isMemoryStore == true })
+        let clients: [Deployment.Service] = deployment.services.filter(deployment.usesDatabase)
+        var left: Int = 0
+        for root in written(by: clients.isEmpty ? deployment.services : clients)
+        where !root.isWithin(stores + manifest.omitted) && root.isWithin(manifest.roots) {
+            left += try await LaterFiles.add(
                 from: staging.place(of: root, in: .later),
                 to: staging.place(of: root, in: .copy),
                 writtenBy: continuation.end,
                 omitting: stores.map { staging.place(of: $0, in: .later) }
+            )
+        }
+        let remedy: String = "they are in \(continuation.backup.backup.name)"
+        if left > 0 {
+            copy.context.print(
+                "warning: \(left) later files are not restored, because others in their directories had changed; \(remedy)"
+            )
+        }
+        if next.images != manifest.images
+            || !written(by: next.deployment.services).allSatisfy(written(by: deployment.services).contains)
+        {
+            copy.context.print(
+                "warning: the project was redeployed after \(backup.backup.name), so newer images and mounts are not restored; \(remedy)"
             )
         }
         for area in staging.areas { try await area.appending(Staging.Tree.later.rawValue).remove() }

@@ -27,7 +27,10 @@ struct DatabaseRecovery: Sendable {
         try DurableFile.createDirectory(fresh.path)
         try await BackupTool.run("chown", "--", database.owner, fresh.path)
         do throws(PortError) {
-            return try await run(on: fresh, dump: try BackupStream(database.fileName, of: backup.backup, in: backup.restic))
+            return try await run(
+                on: fresh,
+                dump: try BackupStream(database.fileName, of: backup.backup, in: backup.restic)
+            )
         } catch {
             throw PortError(
                 error.code,
@@ -48,7 +51,9 @@ struct DatabaseRecovery: Sendable {
         var arguments: [String] = ["run", "--detach", "--network=none", "--no-healthcheck", "--shm-size=1g"]
         arguments += ["--label=\(copy.label)", "--user=\(database.owner)", "--security-opt=label=disable"]
         for (source, target) in [(data, Self.data), (log, Self.log)] {
-            arguments.append(#"--mount=type=bind,"source=\#(source.path.replacing("\"", with: "\"\""))",target=\#(target)"#)
+            arguments.append(
+                #"--mount=type=bind,"source=\#(source.path.replacing("\"", with: "\"\""))",target=\#(target)"#
+            )
         }
         // After a failure, the container is removed with the copy.
         let id: String = try await docker.run(arguments + ["--entrypoint=sleep", image, "86400"])
@@ -57,7 +62,8 @@ struct DatabaseRecovery: Sendable {
         if let dump, end == nil {
             result = try await load(dump, in: place)
         } else {
-            guard let engine = database.engine.online, let json = try await docker.inspect("container", [id]).first else {
+            guard let engine = database.engine.online, let json = try await docker.inspect("container", [id]).first
+            else {
                 throw PortError(.damaged, "it has no dump of \(database.service)")
             }
             var recovery = OnlineRecovery(
@@ -76,7 +82,13 @@ struct DatabaseRecovery: Sendable {
     private func load(_ dump: BackupStream, in place: Place) async throws(PortError) -> Result {
         let settings: [String] = database.settings
         if let type = database.engine.type as? any FingerprintingEngine.Type {
-            return try await type.loadAndCompare(dump, into: Self.data, settings: settings, in: place, ignoring: isIgnored)
+            return try await type.loadAndCompare(
+                dump,
+                into: Self.data,
+                settings: settings,
+                in: place,
+                ignoring: isIgnored
+            )
         }
         guard let type = database.engine.type as? any SurveyingEngine.Type,
             let expected = database.fingerprints.flatMap({ Fingerprints(text: $0) })

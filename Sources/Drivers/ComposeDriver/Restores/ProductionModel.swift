@@ -58,7 +58,9 @@ extension Deployment {
         for (key, field) in ["volumes": "source", "pre_start": "image"] where service[key] != nil {
             let entries: [JSON] = service.items(key).map { (declared: JSON) -> JSON in
                 var entry: JSON = declared
-                if let id = otherImages?[entry.text(field)], !tagged.contains(entry.text(field)) { entry.set(field, .text(id)) }
+                if let id = otherImages?[entry.text(field)], !tagged.contains(entry.text(field)) {
+                    entry.set(field, .text(id))
+                }
                 return entry
             }
             service.set(key, .list(entries))

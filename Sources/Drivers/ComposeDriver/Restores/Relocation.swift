@@ -15,7 +15,11 @@ struct Relocation: Sendable {
     init?(of deployment: Deployment, on site: ComposeSite) async throws(PortError) {
         let directory = Directory(resolving: site.definition.directory.path)
         guard Directory(resolving: deployment.directory.path) != directory else { return nil }
-        guard !deployment.files.contains(where: { deployment.directory.contains(Directory(path: $0)) && Directory(path: $0).exists }) else {
+        guard
+            !deployment.files.contains(where: {
+                deployment.directory.contains(Directory(path: $0)) && Directory(path: $0).exists
+            })
+        else {
             throw PortError(
                 .rejected,
                 "it is a backup of \(deployment.directory), which still has a project; set \(site.setting).directory to that or, if this is the same project, rename that directory"
@@ -43,7 +47,9 @@ struct Relocation: Sendable {
             return json.string.map { .text(text($0)) } ?? json
         }
         (deployment.directory, deployment.name) = (directory.new, name.new)
-        (deployment.files, deployment.environmentFiles) = (deployment.files.map(text), deployment.environmentFiles.map(text))
+        (deployment.files, deployment.environmentFiles) = (
+            deployment.files.map(text), deployment.environmentFiles.map(text)
+        )
         deployment.model = translated(deployment.model)
         deployment.externalNetworks = deployment.externalNetworks.map { Dictionary($0.map { (name($0), $1) }) { $1 } }
         let volumes: [(String, Deployment.Volume)] = deployment.volumes.map { key, old in
@@ -63,6 +69,8 @@ struct Relocation: Sendable {
             return mount
         }
         deployment.unusedMounts = deployment.unusedMounts?.map(moved)
-        for (index, service) in deployment.services.enumerated() { deployment.services[index].mounts = service.mounts.map(moved) }
+        for (index, service) in deployment.services.enumerated() {
+            deployment.services[index].mounts = service.mounts.map(moved)
+        }
     }
 }

@@ -50,7 +50,9 @@ struct Staging: Codable, Sendable {
         roots = manifest.snapshots.flatMap(\.paths).map { source in
             let volume: String? = manifest.deployment.volumes.first { $0.value.path == source && !$0.value.isBind }?.key
             let present: Directory =
-                volume.map { engineRoot.appending("volumes/\(relocation?.name($0) ?? $0)/_data") } ?? relocation?.path(source) ?? source
+                volume.map { engineRoot.appending("volumes/\(relocation?.name($0) ?? $0)/_data") } ?? relocation?.path(
+                    source
+                ) ?? source
             let production = Directory(resolving: present.path)
             var top: Directory = production.nearestExisting
             while top.path != "/", top.parent.fileSystem == top.fileSystem { top = top.parent }

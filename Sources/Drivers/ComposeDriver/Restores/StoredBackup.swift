@@ -55,7 +55,12 @@ struct StoredBackup: Sendable {
     /// Restores the ``Manifest/spool`` below the target, and returns where that is.
     func extractSpool(of manifest: Manifest, into target: Directory) async throws(PortError) -> Directory {
         guard let spool = manifest.spool else { return target }
-        try await extract([spool], of: Manifest.Snapshot(paths: [spool]), into: target, cache: target.appending("cache"))
+        try await extract(
+            [spool],
+            of: Manifest.Snapshot(paths: [spool]),
+            into: target,
+            cache: target.appending("cache")
+        )
         return target.appending(spool.path)
     }
 

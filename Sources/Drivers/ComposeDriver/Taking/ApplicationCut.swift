@@ -115,7 +115,9 @@ struct ApplicationCut: Sendable {
     private func save(_ service: String, at cut: Cut, since mark: String?) async throws(PortError) -> Outcome {
         if let store = found.memoryStores[service], let file = store.snapshotFile {
             try await store.snapshot(at: cut)
-            let owner: ChangeLayers? = layers.filter { $0.root.contains(file) }.max { $0.root.path.count < $1.root.path.count }
+            let owner: ChangeLayers? = layers.filter { $0.root.contains(file) }.max {
+                $0.root.path.count < $1.root.path.count
+            }
             try await owner?.add(file)
             return .snapshot
         }
@@ -128,7 +130,12 @@ struct ApplicationCut: Sendable {
         if let online = server as? any OnlineEngine, isHot == (type(of: online).transientFiles != nil) {
             let log: Directory = spool.appending(Manifest.log(of: service))
             try DurableFile.createDirectory(log.path)
-            let capture = LogCapture(data: database.data, root: try found.container(of: database).root, spool: log, since: mark)
+            let capture = LogCapture(
+                data: database.data,
+                root: try found.container(of: database).root,
+                spool: log,
+                since: mark
+            )
             return .log(service, try await online.capture(at: cut, capture, save))
         }
         // Nothing is held, and the last files are copied after this dump.
@@ -136,7 +143,10 @@ struct ApplicationCut: Sendable {
         try await cut.awaitHold()
         let record: DumpRecord = try await server.dump(save)
         guard record.isConsistent else {
-            throw PortError(.rejected, "\(service) took writes during its dump, which has no snapshot; remove \(site.setting).stop")
+            throw PortError(
+                .rejected,
+                "\(service) took writes during its dump, which has no snapshot; remove \(site.setting).stop"
+            )
         }
         cut.reach(.fixed)
         return .fingerprints(service, record.fingerprints?.text)
@@ -153,7 +163,8 @@ struct ApplicationCut: Sendable {
         try await awaitDatabases(.prepared)
         try await forEachRoot { (root: ChangeLayers) async throws(PortError) in try await root.begin() }
         if found.hold == .none {
-            result.facts = try await sqliteCopies.saving(to: writer, context) { (copies: Directory?) async throws(PortError) in
+            result.facts = try await sqliteCopies.saving(to: writer, context) {
+                (copies: Directory?) async throws(PortError) in
                 if let copies { try await writer.save(.directory(copies.path)) }
                 try await upload(&result.manifest)
             }
@@ -188,7 +199,9 @@ struct ApplicationCut: Sendable {
                 $0.path.escapedForGlob + ($0.isDirectory ? "/*" : "")
             }
             for database in manifest.hotCopies ?? [] {
-                patterns += (database.engine.online?.transientFiles ?? []).map { "\(database.data.path.escapedForGlob)/\($0)" }
+                patterns += (database.engine.online?.transientFiles ?? []).map {
+                    "\(database.data.path.escapedForGlob)/\($0)"
+                }
             }
             let part: ResticContent.Part = .paths(snapshot.paths.map(\.path), excluding: patterns + [Staging.name])
             manifest.snapshots[index].bytes = try await writer.save(part)
@@ -218,7 +231,9 @@ struct ApplicationCut: Sendable {
         if !isFinal, !writers.joined().isEmpty, await restarts.wait(includingHealthChecks: false, context) {
             await restarts.wait(includingHealthChecks: true, context)
         }
-        return killed.map { "\($0) was killed, and lost any unsaved data; let it handle SIGTERM, or raise its stop_grace_period" }
+        return killed.map {
+            "\($0) was killed, and lost any unsaved data; let it handle SIGTERM, or raise its stop_grace_period"
+        }
     }
 
     /// The containers to hold, in the order in which they start. The upload may have taken hours.
@@ -232,12 +247,16 @@ struct ApplicationCut: Sendable {
             throw PortError(.unavailable, "the application was redeployed during the backup; try again")
         }
         let spared: [String] = found.keptRunning
-        let tiers: [[Container]] = deployment.tiers.map { $0.filter { !spared.contains($0.name) }.flatMap { now.containers(of: $0.name) } }
+        let tiers: [[Container]] = deployment.tiers.map {
+            $0.filter { !spared.contains($0.name) }.flatMap { now.containers(of: $0.name) }
+        }
         let jobs: [Container] = found.hold == .freeze ? now.containers.filter(\.isOneOff) : []
         return (tiers + [jobs]).map { $0.filter(\.isRunning) }
     }
 
-    private func forEachRoot(_ work: @escaping @Sendable (ChangeLayers) async throws(PortError) -> Void) async throws(PortError) {
+    private func forEachRoot(_ work: @escaping @Sendable (ChangeLayers) async throws(PortError) -> Void)
+        async throws(PortError)
+    {
         let failures: [PortError] = await withTaskGroup(of: Result<Void, PortError>.self) { group in
             for root in layers { group.addTask { await .init { () async throws(PortError) in try await work(root) } } }
             return await group.reduce(into: []) { if case .failure(let error) = $1 { $0.append(error) } }

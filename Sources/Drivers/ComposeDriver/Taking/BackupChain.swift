@@ -48,7 +48,9 @@ struct BackupChain {
         }
     }
 
-    private static func time(_ key: String, of backup: ResticBackup) -> Timestamp? { backup[key].flatMap { Timestamp($0) } }
+    private static func time(_ key: String, of backup: ResticBackup) -> Timestamp? {
+        backup[key].flatMap { Timestamp($0) }
+    }
 
     private static let cutKey: String = "cut"
     private static let releaseKey: String = "released"

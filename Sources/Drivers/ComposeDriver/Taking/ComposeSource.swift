@@ -54,7 +54,11 @@ struct ComposeSource: ResticSource {
         try file.write(manifest)
         try await writer.save(.output(of: Command(["cat", file.path]), named: Manifest.fileName), isData: false)
         let lost: [CoverageGap] = missing.sorted(by: <).map { id, name in
-            CoverageGap(kind: .image, service: manifest.deployment.services.first { $0.image == id }?.name ?? "its service", place: name)
+            CoverageGap(
+                kind: .image,
+                service: manifest.deployment.services.first { $0.image == id }?.name ?? "its service",
+                place: name
+            )
         }
         let gaps: [CoverageGap] = failed + lost + found.gaps
         for warning in manifest.warnings { context.print("warning: \(warning)") }
@@ -69,18 +73,26 @@ struct ComposeSource: ResticSource {
     /// A recovery then needs no registry.
     ///
     /// - Returns: the ``Manifest/missingImages``.
-    private func saveImages(of manifest: Manifest, to writer: ResticWriter, after previous: ResticBackup?, _ context: StepContext)
+    private func saveImages(
+        of manifest: Manifest,
+        to writer: ResticWriter,
+        after previous: ResticBackup?,
+        _ context: StepContext
+    )
         async throws(PortError) -> [String: String]
     {
         var missing: [String: String] = [:]
         for image in manifest.images {
-            let export = Command(site.docker.prefix + ["bash", "-c", String(cString: script_compose_image), "bash", image])
+            let export = Command(
+                site.docker.prefix + ["bash", "-c", String(cString: script_compose_image), "bash", image]
+            )
             do throws(PortError) {
                 try await writer.share(outputOf: export, named: Manifest.fileName(ofImage: image), with: previous)
             } catch {
                 if let interruption = context.interruption { throw interruption }
                 context.print(error.message)
-                let digest: String? = try? await site.docker.inspect("image", [image]).first?.strings("RepoDigests").first
+                let digest: String? = try? await site.docker.inspect("image", [image]).first?.strings("RepoDigests")
+                    .first
                 missing[image] = digest ?? manifest.deployment.name(ofImage: image)
             }
         }
@@ -99,7 +111,9 @@ struct ComposeSource: ResticSource {
                 services.contains(where: { $0.name == known.service })
             {
                 page = Manifest.Page(check: check, service: known.service, port: known.port)
-                context.print("warning: no service publishes the port of \(check.url), so \(known.service) is asked instead; correct \(site.setting).checks")
+                context.print(
+                    "warning: no service publishes the port of \(check.url), so \(known.service) is asked instead; correct \(site.setting).checks"
+                )
             }
             var mismatch: String? = "no service publishes the port of \(check.url)"
             if let own = page {
@@ -135,7 +149,10 @@ extension Discovery {
             )
         }
         if let service = memoryStores.filter({ $0.value.coverage == .none(.reconfigured) }).keys.min() {
-            throw PortError(.rejected, "the move would lose the last writes to \(service): \(MemoryStore.Risk.reconfigured.rawValue)")
+            throw PortError(
+                .rejected,
+                "the move would lose the last writes to \(service): \(MemoryStore.Risk.reconfigured.rawValue)"
+            )
         }
     }
 }

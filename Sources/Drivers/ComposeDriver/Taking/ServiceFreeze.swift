@@ -29,8 +29,11 @@ struct ServiceFreeze: Sendable {
     func hold(_ tiers: [[Container]], during work: @escaping @Sendable () async throws(PortError) -> Void)
         async throws(PortError)
     {
-        let roots: [[Int32]] = tiers.reversed().map { $0.filter { $0.status == "running" }.map { Int32(clamping: $0.pid) } }
+        let roots: [[Int32]] = tiers.reversed().map {
+            $0.filter { $0.status == "running" }.map { Int32(clamping: $0.pid) }
+        }
         guard !roots.joined().isEmpty else { return try await work() }
+        let stores: Set<Int32> = Set(tiers.joined().filter(\.isStore).map { Int32(clamping: $0.pid) })
         let limit: Duration = site.definition.freezeLimit
         let lock: FileLock? = try await DedicatedThread.run { () throws(PortError) in
             try FileLock.take("\(list).lock", .exclusive, within: .seconds(5))
@@ -38,9 +41,12 @@ struct ServiceFreeze: Sendable {
         guard let lock else { throw PortError(.unavailable, "another backup has frozen the services; try again") }
         defer { lock.release() }
         let watchdog: String = #"trap '' TERM HUP INT; flock -w "$1" "$2" true; shift 2; exec "$@""#
-        let detached: [String] = ["sh", "-c", #"setsid --fork "$@" </dev/null >/dev/null 2>&1"#, "sh", "sh", "-c", watchdog, "sh"]
+        let detached: [String] = [
+            "sh", "-c", #"setsid --fork "$@" </dev/null >/dev/null 2>&1"#, "sh", "sh", "-c", watchdog, "sh",
+        ]
         let patience: String = "\(limit.components.seconds + 2)"
-        _ = try await BackupTool(Command(detached + [patience, "\(list).lock"] + thawing), named: "the watchdog").output(atMost: 0)
+        _ = try await BackupTool(Command(detached + [patience, "\(list).lock"] + thawing), named: "the watchdog")
+            .output(atMost: 0)
         let timeout = Precondition(every: limit) { () throws(PortError) in
             // A retry would make requests wait as long again.
             try stops.record(at: SystemTime().wall)
@@ -52,7 +58,9 @@ struct ServiceFreeze: Sendable {
         var failure: PortError?
         do throws(PortError) {
             try await timeout.hold { () async throws(PortError) in
-                let frozen: [Int32] = try await DedicatedThread.run { () throws(PortError) in try freeze(roots) }
+                let frozen: [Int32] = try await DedicatedThread.run { () throws(PortError) in
+                    try freeze(roots, stores: stores)
+                }
                 try await work()
                 // A process that has been killed writes nothing, but its container may have started again.
                 guard frozen.allSatisfy({ ProcessStatus(of: $0)?.isAtRest == true }) else {
@@ -74,7 +82,7 @@ struct ServiceFreeze: Sendable {
 
     /// Returns once each thread has stopped. A parent stops before its children, which it would otherwise see stopped, or
     /// wait for in `vfork`.
-    private func freeze(_ tiers: [[Int32]]) throws(PortError) -> [Int32] {
+    private func freeze(_ tiers: [[Int32]], stores: Set<Int32>) throws(PortError) -> [Int32] {
         let file: Int32 = open(list, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0o600)
         defer { close(file) }
         func record(_ line: String) throws(PortError) {
@@ -87,12 +95,26 @@ struct ServiceFreeze: Sendable {
         var frozen: [Int32] = []
         for roots in tiers where !roots.isEmpty {
             let namespaces: Set<String> = Set(roots.compactMap(ProcessStatus.namespace))
-            guard namespaces.count == roots.count, !namespaces.contains(ProcessStatus.namespace(of: getpid()) ?? "") else {
-                throw PortError(.unavailable, "a service has ended during the backup, or Holdfast runs in its container; try again")
+            guard namespaces.count == roots.count, !namespaces.contains(ProcessStatus.namespace(of: getpid()) ?? "")
+            else {
+                throw PortError(
+                    .unavailable,
+                    "a service has ended during the backup, or Holdfast runs in its container; try again"
+                )
+            }
+            // Without clients, a server finishes its statements. Some tables, such as MyISAM's, are intact only then.
+            let settled: Instant = SystemTime().instant + Self.maxSettling
+            while !stores.isDisjoint(with: roots), SystemTime().instant < settled,
+                !ProcessStatus.all(in: namespaces).allSatisfy({ $0.hasOnlyThreads(in: "SITtZX") })
+            {
+                usleep(2000)
             }
             while case let active = ProcessStatus.all(in: namespaces).filter({ !$0.isAtRest }), !active.isEmpty {
                 guard SystemTime().instant < deadline else {
-                    throw PortError(.unavailable, "process \(active[0].id) is waiting for a disk, and cannot be frozen; try again")
+                    throw PortError(
+                        .unavailable,
+                        "process \(active[0].id) is waiting for a disk, and cannot be frozen; try again"
+                    )
                 }
                 let waiting: Set<Int32> = Set(active.map(\.id))
                 let next: [Int32] = active.filter { !waiting.contains($0.parent) }.map(\.id)
@@ -107,6 +129,7 @@ struct ServiceFreeze: Sendable {
         return frozen.filter { ProcessStatus(of: $0)?.isAlive == true }
     }
 
+    private static let maxSettling: Duration = .milliseconds(500)
     private static let maxStopping: Duration = .seconds(5)
 }
 
@@ -123,9 +146,13 @@ private struct ProcessStatus {
     }
 
     /// Whether each of its threads is stopped or dead.
-    var isAtRest: Bool {
+    var isAtRest: Bool { hasOnlyThreads(in: "TtZX") }
+
+    func hasOnlyThreads(in states: String) -> Bool {
         let tasks = Directory(path: "/proc/\(id)/task")
-        return ((try? tasks.entries()) ?? []).allSatisfy { "TtZX".contains(Self.fields(of: "\(tasks)/\($0)").first ?? "X") }
+        return ((try? tasks.entries()) ?? []).allSatisfy {
+            states.contains(Self.fields(of: "\(tasks)/\($0)").first ?? "X")
+        }
     }
 
     /// Of its mounts, which a process from `docker exec` shares although it is no descendant.
@@ -138,7 +165,8 @@ private struct ProcessStatus {
         }
         var (known, index): (Set<Int32>, Int) = (Set(found), 0)
         while index < found.count {
-            let children: [Substring] = (TextFile.read("/proc/\(found[index])/task/\(found[index])/children") ?? "").split(separator: " ")
+            let children: [Substring] = (TextFile.read("/proc/\(found[index])/task/\(found[index])/children") ?? "")
+                .split(separator: " ")
             found += children.compactMap { Int32($0) }.filter { known.insert($0).inserted }
             index += 1
         }

@@ -15,11 +15,15 @@ struct FixedAddresses: Sendable {
     /// `nil` if no service has one, or no image has `sleep`.
     init?(of services: [Deployment.Service], in manifest: Manifest, _ docker: Docker) async {
         addresses = Dictionary(
-            services.map { ($0.name, $0.model.entries("networks").values.compactMap { $0["ipv4_address"]?.string }.unique.sorted()) }
+            services.map {
+                ($0.name, $0.model.entries("networks").values.compactMap { $0["ipv4_address"]?.string }.unique.sorted())
+            }
         ) { $1 }
         guard !addresses.values.joined().isEmpty else { return nil }
         for image in manifest.images {
-            let trial: [String] = ["run", "--rm", "--network=none", "--no-healthcheck", "--entrypoint=sleep", image, "0"]
+            let trial: [String] = [
+                "run", "--rm", "--network=none", "--no-healthcheck", "--entrypoint=sleep", image, "0",
+            ]
             guard (try? await docker.run(trial)) != nil else { continue }
             self.image = image
             return
@@ -42,7 +46,11 @@ struct FixedAddresses: Sendable {
             let aliases: [String] = model.entries("services").values.flatMap { $0.strings("links") }.compactMap {
                 $0.hasPrefix("\(name):") ? String($0.dropFirst(name.count + 1)) : nil
             }
-            holder.set("networks", "default", ["aliases": .list(holder.items("networks", "default", "aliases") + aliases.map(JSON.text))])
+            holder.set(
+                "networks",
+                "default",
+                ["aliases": .list(holder.items("networks", "default", "aliases") + aliases.map(JSON.text))]
+            )
             service.set("network_mode", .text("service:\(Self.prefix)\(name)"))
             model.set("services", name, service)
             model.set("services", Self.prefix + name, holder)
@@ -72,7 +80,8 @@ struct FixedAddresses: Sendable {
             // A service without one needs an address to which the others can reply.
             let local: String = "169.254.\(77 + index / 250).\(1 + index % 250)"
             let commands: [String] =
-                ["link set fixed0 up", "address add \(local)/20 dev fixed0"] + own.map { "address add \($0)/32 dev fixed0" }
+                ["link set fixed0 up", "address add \(local)/20 dev fixed0"]
+                + own.map { "address add \($0)/32 dev fixed0" }
                 + all.filter { !own.contains($0) }.map { "route add \($0)/32 dev fixed0 src \(own.first ?? local)" }
             try await run(commands, in: holder)
         }

@@ -44,7 +44,9 @@ struct GeneratedProject: Sendable {
         for (group, isLast) in [(databases, false), (services, true)] where !group.isEmpty {
             let needed: [Deployment.Service] = group.filter { !dispensable.contains($0.name) }
             if !needed.isEmpty { try await compose(["start", "--"] + needed.map(\.name)) }
-            for service in group where dispensable.contains(service.name) { try? await compose(["start", "--", service.name]) }
+            for service in group where dispensable.contains(service.name) {
+                try? await compose(["start", "--", service.name])
+            }
             var (starts, since): ([String], Instant) = ([], SystemTime().instant)
             try await copy.context.wait(.container, within: limit) { () async throws(PortError) -> String? in
                 let all: [Container] = try await containers().filter { !dispensable.contains($0.service) }

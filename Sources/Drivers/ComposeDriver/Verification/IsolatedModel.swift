@@ -48,7 +48,10 @@ struct IsolatedModel {
             manifest.deployment.pinImages(in: &own)
             own.set(
                 "volumes",
-                .list(own.items("volumes").filter { ["tmpfs", "image"].contains($0.text("type")) } + service.mounts.compactMap { entry(for: $0, of: service, place) })
+                .list(
+                    own.items("volumes").filter { ["tmpfs", "image"].contains($0.text("type")) }
+                        + service.mounts.compactMap { entry(for: $0, of: service, place) }
+                )
             )
             own.set("configs", .list(service.model.items("configs").filter { inline[$0.text("source")] != nil }))
             own.set("security_opt", ["label=disable"])
@@ -119,7 +122,8 @@ struct IsolatedModel {
     }
 
     private static let allowed: Set<String> = [
-        "command", "depends_on", "domainname", "entrypoint", "environment", "extra_hosts", "group_add", "healthcheck", "hostname",
+        "command", "depends_on", "domainname", "entrypoint", "environment", "extra_hosts", "group_add", "healthcheck",
+        "hostname",
         "init", "links",
         "platform", "pull_policy", "read_only", "shm_size", "stdin_open", "tmpfs", "tty", "ulimits", "user", "volumes",
         "working_dir",
@@ -144,10 +148,9 @@ struct IsolatedModel {
 extension Manifest {
     /// The services that have no data, use no database, and serve no page or port.
     func sidecars(besides pages: [Page]) -> [String] {
-        let databases: [String] = deployment.services.filter(\.isDatabase).map(\.name)
-        return deployment.services.filter { service in
+        deployment.services.filter { service in
             !hasData(service) && !service.isDatabase && service.model.items("ports").isEmpty
-                && !service.dependencies.contains(where: databases.contains)
+                && !deployment.usesDatabase(service)
                 && !pages.contains { $0.service == service.name }
                 && !deployment.services.contains { $0.model.text("network_mode") == "service:\(service.name)" }
         }.map(\.name)

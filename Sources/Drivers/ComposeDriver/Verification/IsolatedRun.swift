@@ -76,7 +76,10 @@ struct IsolatedRun: Sendable {
             }
         } catch {
             guard !record.manifest.sidecars(besides: pages).isEmpty else { throw error }
-            throw PortError(error.code, "\(error.message); if a service needs the internet, list it in \(site.setting).untested")
+            throw PortError(
+                error.code,
+                "\(error.message); if a service needs the internet, list it in \(site.setting).untested"
+            )
         }
         if probe == nil, let container = try await project.containers().first { try await proof.probe(from: container) }
         let passed: [Manifest.Page] = try await project.request(pages)

@@ -7,14 +7,20 @@ extension ComposeDefinition.Check {
     /// Leads to the service that the URL names, or that publishes its port.
     func page(among services: [Deployment.Service]) -> Manifest.Page? {
         guard let (host, port) = server else { return nil }
-        if services.contains(where: { $0.name == host }) { return Manifest.Page(check: self, service: host, port: port) }
+        if services.contains(where: { $0.name == host }) {
+            return Manifest.Page(check: self, service: host, port: port)
+        }
         for service in services {
             let entry: JSON? = service.model.items("ports").first {
                 $0.text("published") == "\(port)" && $0["protocol"] != "udp"
             }
-            if let target = entry?["target"]?.int { return Manifest.Page(check: self, service: service.name, port: target) }
+            if let target = entry?["target"]?.int {
+                return Manifest.Page(check: self, service: service.name, port: target)
+            }
         }
-        return services.first { $0.model["network_mode"] == "host" }.map { Manifest.Page(check: self, service: $0.name, port: port) }
+        return services.first { $0.model["network_mode"] == "host" }.map {
+            Manifest.Page(check: self, service: $0.name, port: port)
+        }
     }
 }
 
@@ -36,7 +42,9 @@ extension Manifest.Page {
         let entry: JSON? = deployment.service(named: service)?.model.items("ports").first {
             $0["target"]?.int == port && $0["protocol"] != "udp" && $0["published"] != nil
         }
-        guard let entry, let (host, _) = check.server, check.page(among: deployment.services) == nil else { return check.url }
+        guard let entry, let (host, _) = check.server, check.page(among: deployment.services) == nil else {
+            return check.url
+        }
         return check.url.replacing(#/://[^/?]*/#, with: "://\(host):\(entry.text("published"))", maxReplacements: 1)
     }
 
@@ -46,7 +54,9 @@ extension Manifest.Page {
             "curl", "--disable", "--silent", "--show-error", "--fail", "--insecure", "--globoff", "--noproxy", "*",
         ]
         curl += ["--max-time", "\(seconds)", "--connect-to", "::\(container.address):\(port)", "--url", check.url]
-        let body: [UInt8] = try await BackupTool(container.inNetwork(curl), named: check.url).output(atMost: Self.maxBody)
+        let body: [UInt8] = try await BackupTool(container.inNetwork(curl), named: check.url).output(
+            atMost: Self.maxBody
+        )
         return check.contains.flatMap { body.contains(Array($0.utf8)) ? nil : "\(check.url) does not contain \($0)" }
     }
 

@@ -36,7 +36,11 @@ extension Restic {
         if !isDryRun {
             // If the newer backups are damaged, the older ones are needed.
             try await run(["check", "--quiet"], patience: Self.lockPatience)
-            let ids: Set<String> = try await forget(expired, among: Array(sets.values.joined()), patience: Self.lockPatience)
+            let ids: Set<String> = try await forget(
+                expired,
+                among: Array(sets.values.joined()),
+                patience: Self.lockPatience
+            )
             let left: [ResticBackup.Snapshot] = try await snapshots([], within: ResticTaker.listingLimit).found
             guard !left.contains(where: { ids.contains($0.id) }) else {
                 throw PortError(.rejected, "this login may not delete from \(self); name it by a location that may")

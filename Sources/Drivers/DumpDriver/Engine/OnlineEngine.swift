@@ -46,7 +46,9 @@ package struct LogCapture: Sendable {
     /// Copies files of the log into the spool. The server's user may have replaced one with a link.
     package func keep(_ files: [String]) async throws(PortError) {
         for start in stride(from: 0, to: files.count, by: 500) {
-            let words: [String] = ["cp", "--no-dereference", "--preserve=timestamps", "--reflink=auto", "--target-directory=\(spool)"]
+            let words: [String] = [
+                "cp", "--no-dereference", "--preserve=timestamps", "--reflink=auto", "--target-directory=\(spool)",
+            ]
             _ = try await BackupTool(.init(words + files[start...].prefix(500))).output(atMost: 0)
         }
     }

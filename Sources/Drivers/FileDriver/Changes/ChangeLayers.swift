@@ -55,7 +55,8 @@ package actor ChangeLayers {
     }
 
     private static func activity() async -> TreeScan.Activity {
-        let script: String = #"grep -hs ' rw.s .* /' /proc/[0-9]*/maps | awk '$6 !~ "^/dev/" && !/deleted/ { print $5 }' | sort -u"#
+        let script: String =
+            #"grep -hs ' rw.s .* /' /proc/[0-9]*/maps | awk '$6 !~ "^/dev/" && !/deleted/ { print $5 }' | sort -u"#
         let inodes: [String] = await Command(["sh", "-c", script]).outputLines(within: .seconds(30)) ?? []
         return TreeScan.Activity(since: time(nil) - 1, mapped: Set(inodes.compactMap { UInt($0) }))
     }
@@ -74,7 +75,8 @@ package actor ChangeLayers {
         // Its exit code is 1 if a file has changed meanwhile, which the next layer then has.
         let words: [String] =
             ["sh", "-c", #"LC_ALL=C "$@"; [ $? -le 1 ]"#, "sh"] + Self.tar + [
-                "--create", "--file=\(layer).tar", "--directory=/", "--format=posix", "--blocking-factor=256",
+                "--create", "--file=\(layer).tar", "--directory=/", "--format=posix", "--sparse",
+                "--blocking-factor=256",
                 "--ignore-failed-read", "--no-recursion", "--null", "--files-from=\(layer).list",
             ]
         let failure: String? = try await BackupTool(Command(words), named: "tar").reduce(into: nil) { failure, line in

@@ -39,7 +39,13 @@ struct TreeScan {
     private let work: FileWork
 
     /// Without an `earlier` pass, nothing has changed. Without `activity`, this is the last pass.
-    init(of root: Directory, since earlier: Set<UInt64>?, _ omissions: Omissions, _ activity: Activity?, _ work: FileWork)
+    init(
+        of root: Directory,
+        since earlier: Set<UInt64>?,
+        _ omissions: Omissions,
+        _ activity: Activity?,
+        _ work: FileWork
+    )
         throws
     {
         (self.earlier, self.omissions, self.activity, self.work) = (earlier, omissions, activity, work)
@@ -56,7 +62,7 @@ struct TreeScan {
             return false
         }
         let type: mode_t = status.st_mode & S_IFMT
-        if omissions.paths.contains(hash) || type == S_IFSOCK { return type == S_IFDIR }
+        if omissions.paths.contains(hash) || type == S_IFSOCK { return type != S_IFSOCK }
         let time = UInt64(truncatingIfNeeded: status.st_ctim.tv_sec &* 1_000_000_000 &+ status.st_ctim.tv_nsec)
         let state: UInt64 = Self.mix(Self.mix(hash, UInt64(status.st_ino)), time)
         let hasChanged: Bool = earlier?.contains(state) == false
@@ -75,7 +81,13 @@ struct TreeScan {
         return type == S_IFDIR
     }
 
-    private mutating func enter(_ name: UnsafePointer<CChar>, in parent: Int32, at path: [UInt8], hash: UInt64, hasChanged: Bool)
+    private mutating func enter(
+        _ name: UnsafePointer<CChar>,
+        in parent: Int32,
+        at path: [UInt8],
+        hash: UInt64,
+        hasChanged: Bool
+    )
         throws
     {
         try work.proceed()

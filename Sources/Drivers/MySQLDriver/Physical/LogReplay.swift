@@ -117,7 +117,8 @@ struct LogReplay {
 
     /// The server's user owns the target directory, so root only renames into it.
     private func install(_ files: [String]) async throws(PortError) {
-        let script: String = #"set -e; run=$1 owner=$2; shift 2; [ -z "$owner" ] || chown -h "$owner:" "$@"; mv -f -- "$@" "$run/""#
+        let script: String =
+            #"set -e; run=$1 owner=$2; shift 2; [ -z "$owner" ] || chown -h "$owner:" "$@"; mv -f -- "$@" "$run/""#
         try await copy.process.place.run(["sh", "-c", script, "sh", copy.process.runDirectory, owner ?? ""] + files)
     }
 

@@ -237,7 +237,13 @@ struct StandaloneRun {
             Timestamp(written: $0) ?? session.environment.now
         }
         if isInPlace, !isDryRun, let time = times.max() {
-            await session.environment.host?.archiveLogs(upTo: time, isChosen: inputs.values.contains { Timestamp(written: $0) == time }, of: state.plan, session.paths, in: state.active)
+            await session.environment.host?.archiveLogs(
+                upTo: time,
+                isChosen: inputs.values.contains { Timestamp(written: $0) == time },
+                of: state.plan,
+                session.paths,
+                in: state.active
+            )
         }
         try await session.startAgents(
             awaiting: state.plan.checks.filter { scenario.movesRegion || $0.isAboutBackups },

@@ -50,7 +50,8 @@ package protocol StandaloneHost: Sendable {
 
     /// Lets the next check of the backups reach that time, as far as that works within a minute. Only a time
     /// that `isChosen` by an operator justifies a new backup.
-    func archiveLogs(upTo time: Timestamp, isChosen: Bool, of plan: Plan, _ paths: StandalonePaths, in region: RegionID) async
+    func archiveLogs(upTo time: Timestamp, isChosen: Bool, of plan: Plan, _ paths: StandalonePaths, in region: RegionID)
+        async
 
     /// Does what is due, and returns when nothing runs any more. It returns at once if another process does that.
     func runSchedule(

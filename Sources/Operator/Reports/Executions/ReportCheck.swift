@@ -49,10 +49,14 @@ extension ExecutionReport {
         let wasStarted: Bool = steps.contains { step, view in
             step.action.backupAction != nil && view.outputs["application"] != nil
         }
-        if !header.runbook.contains(where: { verifying.contains($0.id) && $0.action.backupAction == nil }), !(isSpared && wasStarted) {
+        if !header.runbook.contains(where: { verifying.contains($0.id) && $0.action.backupAction == nil }),
+            !(isSpared && wasStarted)
+        {
             // A step that has failed may have started it.
             let hasFailed: Bool = steps.contains { $0.1.state == .failed }
-            let reason: String = isSpared && !hasFailed ? "The application was not started." : "No step checked that the application works."
+            let reason: String =
+                isSpared && !hasFailed
+                ? "The application was not started." : "No step checked that the application works."
             all.append(ReportCheck("Application", .notVerified, reason))
         }
         return all
@@ -92,7 +96,11 @@ extension ExecutionReport {
             let subject: String = step.action.backupAction == .test ? "Application" : "Isolated copy"
             results.append(
                 pages == "started"
-                    ? ReportCheck(subject, .warning, "Its services started in isolation, but no page has shown its data.")
+                    ? ReportCheck(
+                        subject,
+                        .warning,
+                        "Its services started in isolation, but no page has shown its data."
+                    )
                     : ReportCheck(subject, .verified, "Its services started in isolation. \(pages)")
             )
         }

@@ -58,7 +58,10 @@ struct BackupInit {
         let settings: BackupSettings = try BackupSettings(command.backups, for: project)
         var sharedPassword: String?
         if let definition = project?.definition {
-            sharedPassword = try await HostProjects(for: command, on: host).password(of: repository, besides: definition)
+            sharedPassword = try await HostProjects(for: command, on: host).password(
+                of: repository,
+                besides: definition
+            )
             project?.sharesRepository = sharedPassword != nil || command.docker.all
         }
         if command.docker.dryRun || command.output.output == .text {
@@ -329,7 +332,11 @@ struct BackupInit {
             (view.recover, view.sheet) = (recover, outline.paths.sheet)
             lines.append(StyledText("Keep a copy of this recovery sheet off this server. \(BackupSettings.keepNotice)"))
             lines.append(StyledText("  \(outline.paths.sheet)", .strong))
-            lines.append(StyledText("It recovers \(outline.project?.sharesRepository == true ? "all projects of this repository " : "")on a blank server:"))
+            lines.append(
+                StyledText(
+                    "It recovers \(outline.project?.sharesRepository == true ? "all projects of this repository " : "")on a blank server:"
+                )
+            )
             lines.append(StyledText("  holdfast recover \(StandalonePaths.sheetName)", .strong))
         }
         let failure: String? = done.drill.flatMap {

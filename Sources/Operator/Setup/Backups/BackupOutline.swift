@@ -53,7 +53,10 @@ struct BackupOutline {
         let isTaken: Bool = TextFile.exists("\(stem).yaml") && !TextFile.exists("\(stem).commands.yaml")
         if let project, project.reserves(name) || isTaken {
             guard command.answers.application == nil else {
-                throw CommandFailure(.usage, "--application: \(name).yaml names a file of the project; choose another name")
+                throw CommandFailure(
+                    .usage,
+                    "--application: \(name).yaml names a file of the project; choose another name"
+                )
             }
             name += "-app"
         }
@@ -248,7 +251,9 @@ extension BackupOutline {
             needs: needs,
             // A failed backup must end its run, because an open one would block a restore.
             more: verb == "take"
-                ? ["on_failure: compensate"] : project != nil && verb == "test" ? ["verifies: true"] : hasLocalPage && verb == "switch" ? ["outputs: [url]"] : []
+                ? ["on_failure: compensate"]
+                : project != nil && verb == "test"
+                    ? ["verifies: true"] : hasLocalPage && verb == "switch" ? ["outputs: [url]"] : []
         )
     }
 

@@ -13,7 +13,8 @@ struct BackupSettings: Hashable, Sendable {
     static let noJobWarning: String = "no --job names the application's unit, so stop it yourself before a real restore"
 
     init(_ options: BackupInitOptions, for project: FoundProject? = nil) throws(CommandFailure) {
-        let objective: Duration = options.rpo?.duration ?? (project?.isSlowToCut == true ? Self.nightlyRPO : .seconds(900))
+        let objective: Duration =
+            options.rpo?.duration ?? (project?.isSlowToCut == true ? Self.nightlyRPO : .seconds(900))
         guard objective >= .seconds(300), objective <= .seconds(604_800) else {
             throw CommandFailure(.usage, "--rpo: write a duration from 5m to 7d")
         }

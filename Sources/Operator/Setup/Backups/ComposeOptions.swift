@@ -11,7 +11,9 @@ struct ComposeOptions: ParsableArguments {
     )
     var compose: String?
 
-    @Flag(help: "With --repository: back up every Compose project of this host, with one password and one recovery sheet.")
+    @Flag(
+        help: "With --repository: back up every Compose project of this host, with one password and one recovery sheet."
+    )
     var all: Bool = false
 
     @Option(help: ArgumentHelp("The Compose project, if several share the directory.", valueName: "name"))

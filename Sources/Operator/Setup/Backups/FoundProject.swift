@@ -57,7 +57,7 @@ struct FoundProject {
         let size: String = ByteText.size(survey.frozenBytes)
         let effect: String =
             isSlowToCut
-            ? "Requests wait while each backup copies up to \(size) of database files, so the default is one backup a night."
+            ? "Requests wait while each backup copies up to \(size) of files in use, so the default is one backup a night."
             : "Requests wait for an instant during each backup. No service is stopped."
         lines.append(StyledText(effect, .strong))
         let view = Coverage(project: survey.project, contents: survey.items, warnings: survey.warnings)

@@ -79,10 +79,15 @@ struct AllProjectsInit {
             "heartbeat": command.backups.heartbeat != nil, "output": command.output.output != .text,
         ]
         if let option = single.first(where: \.value) {
-            throw CommandFailure(.usage, "--\(option.key) is for one project; run init without --all for that project first, with the same --repository")
+            throw CommandFailure(
+                .usage,
+                "--\(option.key) is for one project; run init without --all for that project first, with the same --repository"
+            )
         }
         let projects = try await HostProjects(for: command, on: try environment.requireHost())
-        guard !projects.all.isEmpty else { throw CommandFailure(.failed, "this host has no container of a Compose project") }
+        guard !projects.all.isEmpty else {
+            throw CommandFailure(.failed, "this host has no container of a Compose project")
+        }
         var failures: [String] = []
         for project in projects.all {
             let directory: String = project.directory.path
@@ -105,7 +110,10 @@ struct AllProjectsInit {
             }
         }
         guard failures.isEmpty else {
-            throw CommandFailure(.failed, "these projects are not in the repository:\n\(failures.joined(separator: "\n"))")
+            throw CommandFailure(
+                .failed,
+                "these projects are not in the repository:\n\(failures.joined(separator: "\n"))"
+            )
         }
     }
 }

@@ -83,7 +83,9 @@ struct InitCommand: RunnableCommand {
     func run(in environment: CommandEnvironment) async throws(CommandFailure) {
         try validateComposeOptions()
         if let repository = backups.repository.first, answers.cluster == nil {
-            if docker.all { return try await AllProjectsInit(command: self, repository: repository, environment: environment).run() }
+            if docker.all {
+                return try await AllProjectsInit(command: self, repository: repository, environment: environment).run()
+            }
             return try await BackupInit(command: self, repository: repository, environment: environment).run()
         }
         if backups.repository.isEmpty { try backups.requireUnused() } else { try validateClusterBackups() }

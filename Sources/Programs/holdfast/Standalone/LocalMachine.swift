@@ -63,7 +63,9 @@ struct LocalMachine: StandaloneHost {
     func applications(in repository: ResticDefinition) async throws(PortError) -> [StoredApplication] {
         let restic = Restic(repository)
         let sets: [[ResticBackup]] = try await restic.completeSets()
-        var found: [StoredApplication] = try await restic.storedServers(among: sets.map { $0.filter { !ComposeBackups.isApplication($0) } })
+        var found: [StoredApplication] = try await restic.storedServers(
+            among: sets.map { $0.filter { !ComposeBackups.isApplication($0) } }
+        )
         for set in sets {
             let application: StoredApplication? = try await ComposeBackups.application(
                 of: set.filter(ComposeBackups.isApplication),
@@ -84,12 +86,15 @@ struct LocalMachine: StandaloneHost {
         try await RepositoryBucket(location, variables: variables)?.rollBack(to: time)
     }
 
-    func archiveLogs(upTo time: Timestamp, isChosen: Bool, of plan: Plan, _ paths: StandalonePaths, in region: RegionID) async {
+    func archiveLogs(upTo time: Timestamp, isChosen: Bool, of plan: Plan, _ paths: StandalonePaths, in region: RegionID)
+        async
+    {
         let all: [ScheduledBackup] =
             (try? CommandsFile(paths, of: plan).capabilities(in: region).scheduledBackups) ?? []
         // The log of a Compose application is in its next backup.
         let recent: [ScheduledBackup] = all.filter { isChosen && $0.isCompose && $0.schedule.precedes(time) }
-        for backup in all.filter({ $0.schedule.definition.logEvery != nil }).map(\.archivingLog) + recent.map(\.atOnce) {
+        for backup in all.filter({ $0.schedule.definition.logEvery != nil }).map(\.archivingLog) + recent.map(\.atOnce)
+        {
             // Production may be what has failed. The recovery points then show how far the archive reaches.
             await withTaskGroup(of: Void.self) { group in
                 group.addTask { _ = try? await backup.run() }

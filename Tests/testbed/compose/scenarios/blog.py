@@ -3,7 +3,7 @@
 from testbed.compose.plans import Plan
 from testbed.compose.projects import Blog
 from testbed.compose.servers import Servers
-from testbed.support.answer import FAILED, expect
+from testbed.support.answer import expect
 
 SECONDS = 120
 
@@ -16,13 +16,11 @@ def run(servers: Servers) -> None:
     plan.run(*plan.drill)
     plan.expect_no_copy()
 
-    blog.shell("mv compose.yaml /srv")
-    expect(plan.attempt("run", plan.file, "backup").code, "a backup fails without the Compose file, and must not block the restore")
-    blog.shell("mv /srv/compose.yaml .")
-
-    wrapper = "/usr/local/bin/pg_dump"
-    blog.inside("db", f"echo \"psql -qc 'VACUUM FULL' blog; exec $(command -v pg_dump) \"'\"$@\"' >{wrapper}; chmod +x {wrapper}")
-    plan.attempt(*plan.take).must_be(FAILED, "altered or truncated each time that pg_dump started")
+    # Without a login, the database is frozen and copied.
+    wrapper = "/usr/local/bin/psql"
+    blog.inside("db", f"echo 'exit 2' >{wrapper}; chmod +x {wrapper}")
+    plan.run(*plan.take)
+    plan.expect_methods(coldCopies=["db"])
     blog.inside("db", f"rm {wrapper}")
 
     blog.write(3)
@@ -35,7 +33,7 @@ def run(servers: Servers) -> None:
     plan.run("run", plan.file, "backup")
     manifest = plan.manifest()
     expect(manifest["deployment"]["files"] == ["/srv/blog/compose.yaml"], "the next backup has the user's own Compose file")
-    expect(manifest["dumps"], f"the restored database is dumped: {manifest['coldCopies']}")
+    plan.expect_methods(hotCopies=["db"])
     expect(blog.up().read() == [1, 2, 4], "docker compose up keeps the restored data")
 
     plan.execution("undo", restore)

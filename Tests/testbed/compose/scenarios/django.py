@@ -21,7 +21,7 @@ services:
         until [ -z "$$VIRTUAL_HOST" ] || [ -e /tmp/go ]; do sleep 1; done
         exec python3 -m django shell -c 'from notes.jobs import work; work()'
     healthcheck:
-      test: test -n "$$VIRTUAL_HOST" || test "$$(wget -qO- http://web:8000/pending)" = "Latest notes"
+      test: test -n "$$VIRTUAL_HOST" || test "$$(wget -qO- http://web:8000/pending | grep -c '^[0-9]')" -le 1
       interval: 3s
       retries: 100
 """
@@ -37,7 +37,9 @@ SQL = "mariadb -uroot -pexample-root-password notes -BNe"
 
 def expect_full_queue(notes: Django, where: str) -> None:
     queue = sorted(map(int, notes.inside("redis", "redis-cli LRANGE jobs 0 -1").split()))
-    expect(queue and queue == notes.pending() == sorted(notes.rows()), f"each record's job is still queued {where}: {queue}")
+    rows = sorted(notes.rows())
+    # The cut may fall between the last row and its job.
+    expect(queue and queue in (rows, rows[:-1]) and rows == notes.pending(), f"each record's job is still queued {where}: {queue}")
 
 
 def run(servers: Servers) -> None:
@@ -50,7 +52,7 @@ def run(servers: Servers) -> None:
     notes.inside("db", f"{SQL} 'SET sql_mode = ALLOW_INVALID_DATES; CREATE TABLE days (day date); INSERT days VALUES (20200231)'")
     with load.running():
         plan = Plan(notes, BUCKET).init()
-    plan.expect_methods(dumped=["db"], copied=[])
+    plan.expect_methods(dumps=["db"])
     notes.inside("db", f"""{SQL} 'CREATE TABLE away (id int) DATA DIRECTORY "/tmp/away"'""")
     plan.attempt(*plan.take).must_be(FAILED, "keeps database files in /tmp/away")
     notes.inside("db", f"{SQL} 'DROP TABLE away'")
@@ -66,4 +68,4 @@ def run(servers: Servers) -> None:
     expect(recovered.inside("db", f"{SQL} 'SELECT day FROM days'").strip() == "2020-02-31", "an invalid date is kept")
     recovered.write(0)
     recovered.inside("worker", "touch /tmp/go")
-    wait_for("the recovered worker to do its jobs", lambda: not recovered.pending())
+    wait_for("the recovered worker to do its jobs", lambda: len(recovered.pending()) <= 1 and 0 not in recovered.pending())

@@ -14,7 +14,7 @@ def run(servers: Servers) -> None:
     load = Load(gitea)
     with load.running():
         plan = Plan(gitea, BUCKET).init()
-    plan.expect_methods(dumped=["db"], copied=[])
+    plan.expect_methods(hotCopies=["db"])
     plan.run(*plan.drill)
 
     gitea.engine.kill()

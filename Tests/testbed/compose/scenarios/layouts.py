@@ -49,7 +49,7 @@ def run(servers: Servers) -> None:
     plan = Plan(blog).init()
     plan.configure(exclude=["./data/cache"], cold_copy=["db"])
     plan.run(*plan.take)
-    plan.expect_methods(dumped=[], copied=["db"])
+    plan.expect_methods(coldCopies=["db"])
 
     blog.wait()
     blog.write(2)

@@ -43,4 +43,8 @@ def run(servers: Servers) -> None:
     blog.file("compose.override.yaml").write_text('services: {db: {healthcheck: {test: "false", retries: 1}}}')
     blog.shell("docker compose up --detach db")
     wait_for("a failed health check", lambda: blog.shell("docker ps --quiet --filter health=unhealthy"))
-    plan.attempt(*plan.take).must_be(DONE, "db is restarting or unhealthy")
+    blog.inside("db", "psql -U blog -c 'CREATE UNLOGGED TABLE sessions (id int)'")
+    plan.attempt(*plan.take).must_be(DONE, "db is restarting or unhealthy", "the unlogged table blog.public.sessions")
+
+    blog.compose("down", "--volumes")
+    plan.attempt(*plan.take).must_be(FAILED, "is gone", "restore a backup")

@@ -1,4 +1,4 @@
-"""A standalone MongoDB is dumped, drilled, restored and undone. A replica set is copied cold, with its configuration."""
+"""MongoDB is frozen and copied, drilled, restored and undone. A replica set keeps its configuration."""
 
 from testbed.compose.plans import Plan
 from testbed.compose.projects import Blog
@@ -42,10 +42,9 @@ def run(servers: Servers) -> None:
     file.write_text(file.read_text().replace("services:\n", "services:\n" + SERVICES, 1))
     blog.up().write(1)
     ask(blog, "rs.initiate()", "replicated")
-    ask(blog, 'db.orders.insertOne({state: "good"})')
+    ask(blog, 'db.orders.insertOne({state: "good"}, {writeConcern: {j: true}})')
     plan = Plan(blog).init()
-    expect(sorted(dump["service"] for dump in plan.manifest()["dumps"]) == ["db", "documents"], "both databases are dumped")
-    expect("replica set" in plan.manifest()["coldCopies"]["replicated"], "the replica set is copied")
+    plan.expect_methods(hotCopies=["db"], coldCopies=["documents", "replicated"])
     plan.run(*plan.drill)
     plan.expect_no_copy()
 

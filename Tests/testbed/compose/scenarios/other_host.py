@@ -26,6 +26,7 @@ def run(servers: Servers) -> None:
     blog.shell("chown 1000 .; chmod 700 .")
     plan = Plan(blog).init()
 
+    plan.configure(cold_copy=["db"])
     blog.shell("mv /run/dbus/id /run/id")
     plan.attempt(*plan.take).must_be(FAILED, "web may not start again")
     blog.shell("mv /run/id /run/dbus/id; ip address del 10.8.0.1/32 dev lo")

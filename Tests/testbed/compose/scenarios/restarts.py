@@ -1,4 +1,4 @@
-"""A backup fails until the services that it has restarted work again, and it copies a primary that has a standby."""
+"""With `cold_copy`, a backup fails until the services that it has restarted work again. By default it restarts none."""
 
 from testbed.compose.plans import Plan
 from testbed.compose.projects import Blog
@@ -16,9 +16,11 @@ def run(servers: Servers) -> None:
     blog.file("compose.override.yaml").write_text('services: {web: {command: sh /start.sh, volumes: ["./start.sh:/start.sh"]}}')
     blog.up().write(1)
     plan = Plan(blog).init()
-    plan.configure(start_timeout="8s")
-
     blog.shell("sed -i s/httpd/typo/ start.sh")
+    plan.attempt(*plan.take).must_be(DONE, "start.sh was replaced")
+    expect(blog.read() == [1], "the service still runs its old script")
+
+    plan.configure(start_timeout="8s", cold_copy=["web"])
     plan.attempt(*plan.take).must_be(FAILED, "start.sh was replaced", "the backup is complete, but web has not recovered")
     plan.attempt(*plan.take).must_be(FAILED, "web has not recovered")
     blog.shell("sed -i s/typo/httpd/ start.sh; docker restart blog-web-1")
@@ -28,21 +30,17 @@ def run(servers: Servers) -> None:
     a_foreground_compose_is_refused(plan)
     an_undeclared_port_is_awaited(plan)
 
-    blog.compose("exec", "--detach", "db", "sh", "-c", "sleep 1d | psql 'user=blog replication=true'")
-    wait_for("a WAL sender without a slot", lambda: blog.inside("db", "psql -U blog -Atc 'TABLE pg_stat_replication'"))
-    plan.configure(start_timeout="5m")
-    plan.attempt(*plan.take).must_be(DONE)
-    plan.expect_methods(dumped=[], copied=["db"])
-
 
 def a_failing_backup_is_retried_once(plan: Plan) -> None:
-    wrapper = "/usr/local/bin/pg_dumpall"
-    plan.project.inside("db", f"echo 'echo the dump has failed >&2; exit 1' >{wrapper}; chmod +x {wrapper}")
-    for time, stops in ("01 12:00", True), ("01 13:00", True), ("01 14:00", False), ("02 03:30", True), ("02 05:00", False):
+    """It fails at the cut, when a file is copied."""
+    wrapper = plan.engine.directory / "bin/tar"
+    plan.engine.run("install", "/dev/stdin", wrapper, input='#!/bin/sh\n[ "$5" = --create ] || exec /usr/bin/tar "$@"; echo the copy has failed; exit 2')
+    plan.project.shell("setsid -f sh -c 'while [ -e start.sh ]; do date >>site/log; sleep 0.1; done' >/dev/null 2>&1")
+    for time, stops in ("01 12:00", True), ("01 12:03", True), ("01 12:06", False), ("01 12:14", True), ("01 12:18", False):
         done = plan.engine.attempt("faketime", "--exclude-monotonic", f"2060-01-{time} UTC", "holdfast", *plan.take, "--if-due")
         text = done.stdout + done.stderr
-        expect(("the dump has failed" if stops else "no backup is due") in text, f"the attempt on day {time}: {text}")
-    plan.project.inside("db", f"rm {wrapper}")
+        expect(("the copy has failed" if stops else "no backup is due") in text, f"the attempt on day {time}: {text}")
+    wrapper.unlink()
 
 
 def an_undeclared_port_is_awaited(plan: Plan) -> None:

@@ -1,4 +1,7 @@
-"""A backup empties no Redis, breaks no shared network, and warns of its risks; a restore leaves no newer override file."""
+"""A backup saves each Redis that it can, and empties none. One that stops services breaks no shared network, and warns.
+
+A restore leaves no newer override file.
+"""
 
 from testbed.compose.plans import Plan
 from testbed.compose.projects import Blog
@@ -10,6 +13,7 @@ SECONDS = 150
 SERVICES = """\
   saving: {image: "redis:7", command: [redis-server]}
   wrapped: {image: "redis:7", command: [bash, -c, "redis-server; echo ended"], stop_grace_period: 1s}
+  guarded: {image: "redis:7", command: [redis-server, --requirepass, secret]}
   unsaved: {image: "redis:7", command: [redis-server, --save, ""]}
   tuned: {image: "redis:7", command: [redis-server, --save, ""]}
   locked: {image: "redis:7", command: [redis-server, --save, "", --requirepass, secret]}
@@ -17,7 +21,7 @@ SERVICES = """\
   gateway: {image: "web:1", command: [sleep, 1d], init: true}
   deaf: {image: "web:1", command: [sleep, 1d], stop_grace_period: 1s}
 """
-CLIENTS = dict.fromkeys(("saving", "wrapped", "unsaved", "tuned"), "redis-cli") | {"locked": "REDISCLI_AUTH=secret redis-cli"}
+CLIENTS = dict.fromkeys(("saving", "wrapped", "unsaved", "tuned"), "redis-cli") | dict.fromkeys(("locked", "guarded"), "REDISCLI_AUTH=secret redis-cli")
 
 
 def run(servers: Servers) -> None:
@@ -35,8 +39,12 @@ def run(servers: Servers) -> None:
     blog.inside("tuned", "redis-cli config set appendonly yes")
     for service, client in CLIENTS.items():
         blog.inside(service, f"{client} set job queued")
-    taken = plan.attempt(*plan.take).must_be(DONE, "wrapped keeps running", "deaf was killed", "/var/spool/cron/root")
-    expect("saving keeps running" not in taken.text, "a Redis that saves is stopped")
+    plan.configure(cold_copy=["deaf"])
+    plan.attempt(*plan.take).must_be(DONE, "deaf was killed", "/var/spool/cron/root")
+    plan.configure(cold_copy=[])
+    for service, client in CLIENTS.items():
+        blog.inside(service, f"{client} set newer queued")
+    plan.attempt(*plan.take).must_be(DONE, "what unsaved holds in memory is not covered", "not covered: what tuned holds in memory")
     for service, client in CLIENTS.items():
         expect(blog.inside(service, f"{client} get job") == "queued\n", f"{service} keeps its data")
 
@@ -47,7 +55,8 @@ def run(servers: Servers) -> None:
     override = blog.file("compose.override.yaml")
     override.write_text("volumes: {uploads: {name: empty}}\n")
     plan.run(*plan.restore)
-    expect(blog.inside("saving", "redis-cli get job") == "queued\n", "the saved key is restored")
+    for service in "saving", "wrapped", "guarded":
+        expect(blog.inside(service, f"{CLIENTS[service]} get newer") == "queued\n", f"the newest key of {service} is restored")
     expect(not override.exists() and blog.read() == [1], "the newer override file is gone")
     plan.execution("undo", plan.last_execution())
     expect(override.exists(), "an undo brings it back")

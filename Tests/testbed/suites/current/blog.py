@@ -3,13 +3,23 @@
 from pathlib import Path
 
 from testbed.compose import images, projects
+from testbed.compose.engine import Engine
 from testbed.compose.images import Image
+from testbed.compose.servers import Servers
+from testbed.support.answer import expect
 from testbed.support.programs import run
 
 POSTGRES = Path("/usr/lib/postgresql/18")
 PATH = f"PATH=/usr/local/bin:/usr/sbin:/usr/bin:/bin:{POSTGRES}/bin"
 #: From 18 on, the official image has its volume here, and the data directory two levels below.
 VOLUME = "/var/lib/postgresql"
+
+
+def add(servers: Servers, name: str) -> Engine:
+    engine: Engine = servers.add(name, {"features": {"containerd-snapshotter": True}})
+    driver: str = engine.run("docker", "info", "--format", "{{.DriverStatus}}")
+    expect("io.containerd.snapshotter" in driver, f"{name} uses the containerd image store: {driver}")
+    return engine
 
 
 def web_18(image: Image) -> None:

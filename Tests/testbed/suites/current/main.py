@@ -7,6 +7,7 @@
       mariadb      the same for MariaDB 11.8
       pgbackrest   pgBackRest 2.55 with PostgreSQL 18: full and differential backups, drill, restore to a time
       docker       Docker 26 with the containerd image store, and Compose 5: init, drill, restore, undo, recovery
+      day_two      the same programs: random changes to a project, and a recovery of each backup
       etcd         three controllers on etcd 3.5: a failover of PostgreSQL 18
       patroni      a server under Patroni 4.1: init, drill, restore, and then Patroni's own failover
   deploy/dev/suite current --at-once N …            that many in parallel

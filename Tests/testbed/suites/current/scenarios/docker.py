@@ -1,19 +1,12 @@
 """With Docker's containerd image store and Compose 5, a project is drilled, restored, undone, and recovered on a blank server."""
 
 from testbed.compose.plans import Plan
-from testbed.suites.current.blog import Blog
+from testbed.suites.current.blog import Blog, add
 from testbed.suites.current.versions import expect_version
 from testbed.support.answer import expect
 
 SECONDS = 150
 WORLD = "testbed.compose.servers:Servers"
-
-
-def add(servers, name):
-    engine = servers.add(name, {"features": {"containerd-snapshotter": True}})
-    driver = engine.run("docker", "info", "--format", "{{.DriverStatus}}")
-    expect("io.containerd.snapshotter" in driver, f"{name} uses the containerd image store: {driver}")
-    return engine
 
 
 def compose_module(engine):
@@ -31,7 +24,7 @@ def run(servers):
     blog.write(1)
     blog.write(2)
     plan = Plan(blog).init()
-    plan.expect_methods(dumped=["db"], copied=[])
+    plan.expect_methods(hotCopies=["db"])
     plan.run(*plan.drill)
     plan.expect_no_copy()
 
