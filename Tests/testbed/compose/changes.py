@@ -145,10 +145,13 @@ class DayTwo:
         return Backup(name, list(self.history), *state)
 
     def steps(self, count: int) -> list[Backup]:
+        """At most nine."""
         changes = [self.add_service, self.remove_service, self.run_job, self.replace_mount, self.upgrade_image, self.rebuild_image,
                    self.rename_variable, self.change_port, self.move_directory]
-        chosen = self.random.sample(changes * (count // len(changes) + 1), count)
-        return [self.step(change, self.random.random() < 0.4, self.random.choice([None] * 4 + ["stop", "down"])) for change in chosen]
+        chosen = self.random.sample(changes, count)
+        applied = self.random.sample([True, False] * 5, count)
+        endings = self.random.sample([None] * 7 + ["stop", "down"], count)
+        return [self.step(*arguments) for arguments in zip(chosen, applied, endings)]
 
     def expect_recovery(self, backup: Backup, blank: Engine) -> None:
         """From a copy of the repository, because a recovery takes that over."""

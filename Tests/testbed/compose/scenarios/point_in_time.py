@@ -11,9 +11,9 @@ SECONDS = 300
 
 
 def a_second_of_its_own() -> str:
-    """The binary log has whole seconds."""
+    """The binary log has whole seconds, and a file may be a second later than its row."""
     second = int(time.time()) + 2
-    time.sleep(second + 1.1 - time.time())
+    time.sleep(second + 2.1 - time.time())
     return time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(second))
 
 
