@@ -125,14 +125,13 @@ package struct ComposeBackups: BackupDriver {
     }
 
     package func doubts(about _: RestoredCopy, _ request: RestoreRequest, _ context: StepContext) async -> [String] {
+        async let isolated: Result<Void, PortError> = Result { () async throws(PortError) in
+            try await IsolatedRun(copy: copy(context), record: copy(context).record()).verify(request)
+        }
         do throws(PortError) { try await ApplicationSwitch(to: copy(context)).preflight() } catch {
             return ["the switch would fail: \(error.message)"]
         }
-        do throws(PortError) {
-            try await IsolatedRun(copy: copy(context), record: copy(context).record()).verify(request)
-        } catch {
-            return ["the restored application fails in isolation: \(error.message)"]
-        }
+        if case .failure(let error) = await isolated { return ["the restored application fails in isolation: \(error.message)"] }
         return []
     }
 

@@ -121,18 +121,27 @@ def compare(servers: Servers, megabytes: int, runs: int) -> dict[str, list[float
     def by_hand(script: str, engine: Engine) -> None:
         engine.run("bash", "-eo", "pipefail", "-c", RESTIC + script, "bash", servers.directory / "by-hand", plan.password)
 
+    def recover(engine: Engine) -> None:
+        """From a copy of the repository, because a recovery takes that over."""
+        own = Plan(blog, str(engine.directory / "repository"))
+        engine.run("cp", "-al", plan.repository, own.repository)
+        own.recover(engine)
+
     def backups(name: str) -> None:
         for _ in range(runs):
-            # A recovery takes the repository over.
-            wait, took = under_load(lambda: plan.run(*plan.take, "--take-over"), blog, next(firsts))
+            wait, took = under_load(lambda: plan.run(*plan.take), blog, next(firsts))
             samples.setdefault(name, []).append(wait)
             samples.setdefault("backup", []).extend([took] * (name == "wait"))
 
     samples: dict[str, list[float]] = {}
     firsts = itertools.count(1_000_000, 1_000_000)
+    # With a replication slot, the server is frozen, and its changed files are copied.
+    blog.inside("db", "psql -U blog -c \"SELECT pg_create_physical_replication_slot('standby')\"")
+    backups("frozen")
+    blog.inside("db", "psql -U blog -c \"SELECT pg_drop_replication_slot('standby')\"")
     backups("wait")
     by_hand(BACKUP, blog.engine)
-    contenders: dict[str, Callable[[Engine], None]] = {"holdfast": plan.recover, "by_hand": partial(by_hand, RECOVERY)}
+    contenders: dict[str, Callable[[Engine], None]] = {"holdfast": recover, "by_hand": partial(by_hand, RECOVERY)}
     # They take turns, so that a change in the machine's load affects both.
     for number, name in enumerate([*contenders] * runs):
         recovered = blog.on(servers.add(f"blank{number}"))
@@ -144,9 +153,6 @@ def compare(servers: Servers, megabytes: int, runs: int) -> dict[str, list[float
         recovered.engine.kill()
         remove(recovered.engine.directory)
         print(samples, file=sys.stderr, flush=True)
-    # With a replication slot, the server is frozen, and its changed files are copied.
-    blog.inside("db", "psql -U blog -c \"SELECT pg_create_physical_replication_slot('standby')\"")
-    backups("frozen")
     return samples
 
 

@@ -84,9 +84,19 @@ struct CopyExtraction: Sendable {
         return (images, results.mapValues(\.counts))
     }
 
+    /// Two at a time, because each load waits for restic's start and for the engine.
     private func loadImages() async throws(PortError) -> [String: String] {
+        let half: Int = manifest.images.count / 2
+        async let others: Result<[String: String], PortError> = Result { () async throws(PortError) in
+            try await load(manifest.images[..<half])
+        }
+        let own: [String: String] = try await load(manifest.images[half...])
+        return own.merging(try await others.get()) { $1 }
+    }
+
+    private func load(_ images: ArraySlice<String>) async throws(PortError) -> [String: String] {
         var loaded: [String: String] = [:]
-        for image in manifest.images {
+        for image in images {
             let name: String? = manifest.missingImages?[image]
             if !copy.context.isTest || name != nil, await docker.imageID(image) != nil { continue }
             guard let name else {
@@ -94,19 +104,12 @@ struct CopyExtraction: Sendable {
                 continue
             }
             if await docker.imageID(name) == nil {
-                do throws(PortError) {
-                    try await docker.run(["pull", "--quiet", "--", name], within: CommandLimits.day)
-                } catch {
-                    throw PortError(
-                        .unavailable,
-                        "the backup lacks the image \(name); build or load it, and try again: \(error.message)"
-                    )
+                do throws(PortError) { try await docker.run(["pull", "--quiet", "--", name], within: CommandLimits.day) } catch {
+                    throw PortError(.unavailable, "the backup lacks the image \(name); build or load it, and try again: \(error.message)")
                 }
             }
             loaded[image] = await docker.imageID(name)
-            if !name.contains("@") {
-                copy.context.print("warning: the backup lacks the image \(name), so today's version is used")
-            }
+            if !name.contains("@") { copy.context.print("warning: the backup lacks the image \(name), so today's version is used") }
         }
         return loaded
     }
