@@ -131,7 +131,9 @@ package struct ComposeBackups: BackupDriver {
         do throws(PortError) { try await ApplicationSwitch(to: copy(context)).preflight() } catch {
             return ["the switch would fail: \(error.message)"]
         }
-        if case .failure(let error) = await isolated { return ["the restored application fails in isolation: \(error.message)"] }
+        if case .failure(let error) = await isolated {
+            return ["the restored application fails in isolation: \(error.message)"]
+        }
         return []
     }
 

@@ -66,11 +66,7 @@ extension ComposeBackups {
         survey.warnings = found.gaps.map { $0.finding(in: name.rawValue).text } + found.notes + logs
         survey.warnings += manifest.warnings + model.untested.map { "not tested by drills: \($0)" }
         survey.warnings += try found.staleMountWarnings()
-        for service in tested where !service.isDatabase {
-            for port in service.model.items("ports") where port.text("protocol") != "udp" {
-                if let number = Int(port.text("published")) { survey.pages.append("http://127.0.0.1:\(number)/") }
-            }
-        }
+        survey.pages = tested.flatMap(\.publishedURLs)
         return survey
     }
 }

@@ -78,7 +78,7 @@ struct ApplicationSwitch: Sendable {
             try await BackupTool.run("ln", "--symbolic", "--no-target-directory", "--", mount.source.path, link.path)
         }
         // The next backup may find no container, or a check that no longer leads anywhere.
-        try site.lastManifest(in: copy.context.directories).write(record.manifest)
+        try? site.lastManifest(in: copy.context.directories).write(record.manifest)
         let pages: [Manifest.Page] = record.manifest.pages(or: site.definition.checks)
         var summary: String?
         do throws(PortError) {
@@ -132,7 +132,9 @@ struct ApplicationSwitch: Sendable {
         let kept: [Directory] = record.staging.areas.map { $0.appending(tree.rawValue) }.filter(\.exists)
         let running: Deployment? = tree == .original ? record.manifest.deployment : record.before?.deployment
         let page: Manifest.Page? = record.manifest.pages(or: site.definition.checks).first
-        let url: String? = running.flatMap { page?.url(in: $0) } ?? site.definition.checks?.first?.url
+        let url: String? =
+            running.flatMap { page?.url(in: $0) } ?? site.definition.checks?.first?.url
+            ?? running?.services.flatMap(\.publishedURLs).first
         return ["kept": kept.map(\.path).joined(separator: ", "), "summary": summary, "url": url].compactMapValues(
             \.self
         )

@@ -104,12 +104,19 @@ struct CopyExtraction: Sendable {
                 continue
             }
             if await docker.imageID(name) == nil {
-                do throws(PortError) { try await docker.run(["pull", "--quiet", "--", name], within: CommandLimits.day) } catch {
-                    throw PortError(.unavailable, "the backup lacks the image \(name); build or load it, and try again: \(error.message)")
+                do throws(PortError) {
+                    try await docker.run(["pull", "--quiet", "--", name], within: CommandLimits.day)
+                } catch {
+                    throw PortError(
+                        .unavailable,
+                        "the backup lacks the image \(name); build or load it, and try again: \(error.message)"
+                    )
                 }
             }
             loaded[image] = await docker.imageID(name)
-            if !name.contains("@") { copy.context.print("warning: the backup lacks the image \(name), so today's version is used") }
+            if !name.contains("@") {
+                copy.context.print("warning: the backup lacks the image \(name), so today's version is used")
+            }
         }
         return loaded
     }

@@ -62,8 +62,9 @@ struct ServiceFreeze: Sendable {
                     try freeze(roots, stores: stores)
                 }
                 try await work()
-                // A process that has been killed writes nothing, but its container may have started again.
-                guard frozen.allSatisfy({ ProcessStatus(of: $0)?.isAtRest == true }) else {
+                // The engine kills a health check that takes too long. If the first process is gone, another may have started.
+                let mains: Set<Int32> = Set(roots.joined())
+                guard frozen.allSatisfy({ ProcessStatus(of: $0)?.isAtRest ?? !mains.contains($0) }) else {
                     throw PortError(.unavailable, "a service was continued or restarted during the cut; try again")
                 }
             }
@@ -125,8 +126,7 @@ struct ServiceFreeze: Sendable {
                 usleep(500)
             }
         }
-        // One that was just ending has been reaped by the engine.
-        return frozen.filter { ProcessStatus(of: $0)?.isAlive == true }
+        return frozen
     }
 
     private static let maxSettling: Duration = .milliseconds(500)
@@ -137,12 +137,11 @@ struct ServiceFreeze: Sendable {
 private struct ProcessStatus {
     let id: Int32
     let parent: Int32
-    let isAlive: Bool
 
     init?(of id: Int32) {
         let fields: [Substring] = Self.fields(of: "/proc/\(id)")
         guard fields.count > 1, let parent = Int32(fields[1]) else { return nil }
-        (self.id, self.parent, isAlive) = (id, parent, fields[0] != "Z" && fields[0] != "X")
+        (self.id, self.parent) = (id, parent)
     }
 
     /// Whether each of its threads is stopped or dead.

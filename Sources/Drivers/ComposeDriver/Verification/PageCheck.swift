@@ -24,6 +24,15 @@ extension ComposeDefinition.Check {
     }
 }
 
+extension Deployment.Service {
+    /// One for each published port. It may not speak HTTP.
+    var publishedURLs: [String] {
+        model.items("ports").filter { !isDatabase && $0.text("protocol") != "udp" }.compactMap { port in
+            Int(port.text("published")).map { "http://127.0.0.1:\($0)/" }
+        }
+    }
+}
+
 extension Manifest {
     /// What verifies it. A backup of the first format has only today's checks, as far as they lead anywhere in it.
     func pages(or checks: [ComposeDefinition.Check]?) -> [Page] {
