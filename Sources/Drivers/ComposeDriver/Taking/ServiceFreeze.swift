@@ -58,9 +58,7 @@ struct ServiceFreeze: Sendable {
         var failure: PortError?
         do throws(PortError) {
             try await timeout.hold { () async throws(PortError) in
-                let frozen: [Int32] = try await DedicatedThread.run { () throws(PortError) in
-                    try freeze(roots, stores: stores)
-                }
+                let frozen: [Int32] = try await freeze(roots, stores: stores)
                 try await work()
                 // The engine kills a health check that takes too long. If the first process is gone, another may have started.
                 let mains: Set<Int32> = Set(roots.joined())
@@ -83,7 +81,7 @@ struct ServiceFreeze: Sendable {
 
     /// Returns once each thread has stopped. A parent stops before its children, which it would otherwise see stopped, or
     /// wait for in `vfork`.
-    private func freeze(_ tiers: [[Int32]], stores: Set<Int32>) throws(PortError) -> [Int32] {
+    private func freeze(_ tiers: [[Int32]], stores: Set<Int32>) async throws(PortError) -> [Int32] {
         let file: Int32 = open(list, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0o600)
         defer { close(file) }
         func record(_ line: String) throws(PortError) {
@@ -108,10 +106,10 @@ struct ServiceFreeze: Sendable {
             while !stores.isDisjoint(with: roots), SystemTime().instant < settled,
                 !ProcessStatus.all(in: namespaces).allSatisfy({ $0.hasOnlyThreads(in: "SITtZX") })
             {
-                usleep(2000)
+                await DedicatedThread.pause(.milliseconds(2))
             }
             while case let active = ProcessStatus.all(in: namespaces).filter({ !$0.isAtRest }), !active.isEmpty {
-                guard SystemTime().instant < deadline else {
+                guard SystemTime().instant < deadline, !Task.isCancelled else {
                     throw PortError(
                         .unavailable,
                         "process \(active[0].id) is waiting for a disk, and cannot be frozen; try again"
@@ -123,7 +121,7 @@ struct ServiceFreeze: Sendable {
                 if !new.isEmpty { try record(new.map(String.init).joined(separator: " ")) }
                 frozen += new
                 for id in next { kill(id, SIGSTOP) }
-                usleep(500)
+                await DedicatedThread.pause(.milliseconds(1))
             }
         }
         return frozen

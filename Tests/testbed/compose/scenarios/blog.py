@@ -15,6 +15,8 @@ def run(servers: Servers) -> None:
     plan = Plan(blog).init()
     plan.run(*plan.drill)
     plan.expect_no_copy()
+    report = " ".join(plan.run("report", plan.last_execution(), "--plan", plan.file).text.split())
+    expect(blog.page in report and blog.text in report and "was not started" not in report, f"the report names the page: {report}")
 
     # Without a login, the database is frozen and copied.
     wrapper = "/usr/local/bin/psql"
