@@ -105,7 +105,11 @@ package struct ComposeBackups: BackupDriver {
             throw error.blamingBackup(inDrill: context.isTest)
         }
         var warnings: [String] = record.manifest.warnings
-        let untested: [String] = IsolatedModel(record.manifest, untested: site.definition.untested ?? []).untested
+        let untested: [String] = IsolatedModel(
+            record.manifest,
+            untested: site.definition.untested ?? [],
+            isDrill: copy(context).isDrill
+        ).untested
         if !untested.isEmpty { warnings.insert("not tested: \(untested.joined(separator: ", "))", at: 0) }
         if isRolled {
             context.print(

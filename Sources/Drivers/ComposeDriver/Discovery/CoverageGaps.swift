@@ -18,6 +18,8 @@ struct CoverageGap: Hashable, Sendable {
         case mount
         /// The place is a key of the service that isolation does not know.
         case setting
+        /// Compose cannot read the project's files. The service is the project.
+        case files
         /// The place is the URL of a check that production has failed.
         case page
     }
@@ -40,6 +42,11 @@ struct CoverageGap: Hashable, Sendable {
                 )
             case .mount: ("\(place) of \(service), a mount of an unknown type", "back it up separately")
             case .setting: ("the setting \(place) of \(service), without which drills run it", "test it yourself")
+            case .files:
+                (
+                    "the inline configs, hooks and limits of new containers",
+                    "repair the Compose files, and put their variables in .env"
+                )
             case .page:
                 (
                     "the page \(place), whose check production fails",

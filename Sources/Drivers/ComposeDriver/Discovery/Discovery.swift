@@ -57,6 +57,12 @@ struct Discovery: Sendable {
         do throws(PortError) { model = try await project.model() } catch { defect = error }
         let described = try await ProjectDescription(of: project, model: model, after: former?.deployment)
         manifest = Manifest(architecture: engine.architecture, deployment: described.deployment)
+        guard project.directory.exists else {
+            throw PortError(
+                .rejected,
+                "\(project.directory) is missing; if the project has moved, correct \(site.setting).directory"
+            )
+        }
         try requireApplication(after: former, defect)
         try findStores(environmentFiles: await project.serviceEnvironmentFiles())
         try requireCoverage(of: model)
@@ -71,6 +77,7 @@ struct Discovery: Sendable {
         manifest.warnings = manifest.hostRequirements.map { "a recovery on another host needs \($0)" }
         manifest.warnings += project.containers.compactMap { $0.hostNameWarning(in: model) }
         if let defect {
+            gaps.append(CoverageGap(kind: .files, service: deployment.name, place: "files"))
             manifest.warnings.append(
                 "the Compose files cannot be read, so the backup describes only the containers: \(defect.message)"
             )

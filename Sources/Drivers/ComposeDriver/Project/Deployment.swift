@@ -17,6 +17,8 @@ struct Deployment: Codable, Sendable {
         var isMemoryStore: Bool?
         /// It is ready when it listens on these again.
         var listeningPorts: [Int] = []
+        /// Set if it had crashed, or kept restarting. Drills start it all the same, and restores do not depend on it.
+        var hadFailed: Bool?
         /// The ID of the container that this describes.
         var container: String?
         /// Set if the name of its image had been given to another version, or removed.

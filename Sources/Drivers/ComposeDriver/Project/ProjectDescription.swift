@@ -1,5 +1,6 @@
 import Domain
 import FileDriver
+import Host
 import Ports
 
 /// Describes a project as it runs, whatever has become of its files (safety contract, 3.17).
@@ -127,14 +128,16 @@ struct ProjectDescription {
                 isReadOnly: $0["RW"] == false
             )
         }.sorted { $0.target < $1.target }
-        // A service that has crashed must not be left out of drills.
-        let isEssential: Bool =
-            model["profiles"] == nil
-            && (container.hasFailed || model["ports"] != nil
-                || ["always", "unless-stopped"].contains(model.text("restart")))
-        service.isIdle = !container.isRunning && !isEssential && !paused.contains(container.id)
         service.isDatabase =
             container.mainProcess.map { Database.Engine(program: $0.program) != nil } ?? known?.isDatabase ?? false
+        let hasFailed: Bool = container.status == "restarting" || !container.isRunning && container.hasFailed
+        // A job that has failed must not run again by itself.
+        let isServer: Bool =
+            model["ports"] != nil || ["always", "unless-stopped"].contains(model.text("restart"))
+            || hasFailed && (service.isDatabase || known?.isIdle == false)
+        service.isIdle =
+            !container.isRunning && (!isServer || model["profiles"] != nil) && !paused.contains(container.id)
+        service.hadFailed = hasFailed && model["profiles"] == nil ? true : nil
         // The host's own listeners would count too.
         if model["network_mode"] == nil, container.isRunning {
             service.listeningPorts = container.listeningPorts.filter(container.exposes)
@@ -195,25 +198,38 @@ struct ProjectDescription {
         }
     }
 
-    /// A secret or config from a file is a mount, and one that is no longer declared cannot be created.
+    /// A secret or config from a file is a mount. A config with `content` gets that which its container has.
     private mutating func separateSecrets() {
         for kind in ["secrets", "configs"] {
-            var all: [String: JSON] = (former?.model.entries(kind) ?? [:]).merging(deployment.model.entries(kind)) {
-                $1
-            }
-            // A container keeps the content with which it was created.
-            for service in former?.services ?? []
-            where deployment.service(named: service.name)?.container == service.container {
-                for name in service.model.items(kind).map({ $0.text("source") }) {
-                    all[name] = former?.model[[kind, name]] ?? all[name]
-                }
-            }
-            let inline: [String: JSON] = all.filter { $0.value["file"] == nil }
-            deployment.model.set(kind, JSON.object(inline).ifSet)
+            let declared: [String: JSON] = deployment.model.entries(kind)
+            var used: JSON = [:]
             for (index, service) in deployment.services.enumerated() {
-                let used: [JSON] = service.model.items(kind).filter { inline[$0.text("source")] != nil }
-                deployment.services[index].model.set(kind, JSON.list(used).ifSet)
+                let container: Container? = project.containers.first { $0.id == service.container && $0.isRunning }
+                let isKnown: Bool = former?.service(named: service.name)?.container == service.container
+                let uses: [JSON] = service.model.items(kind).compactMap { (declaration: JSON) -> JSON? in
+                    let name: String = declaration.text("source")
+                    let known: JSON? = former?.model[[kind, name]]
+                    guard var definition = (isKnown ? known : nil) ?? declared[name] ?? known, definition["file"] == nil
+                    else { return nil }
+                    var use: JSON = declaration
+                    use.set("target", declaration["target"] ?? (kind == "configs" ? .text("/\(name)") : nil))
+                    if definition["content"] != nil, let container {
+                        guard
+                            let text = container.path(Directory(path: use.text("target"))).flatMap({
+                                TextFile.read($0.path)
+                            })
+                        else { return nil }
+                        definition.set("content", .text(text))
+                    }
+                    // Compose recreates only some of the services that share it.
+                    let key: String = used[name] ?? definition == definition ? name : "\(name)-\(service.name)"
+                    use.set("source", .text(key))
+                    used.set(key, definition)
+                    return use
+                }
+                deployment.services[index].model.set(kind, JSON.list(uses).ifSet)
             }
+            deployment.model.set(kind, used.ifSet)
         }
     }
 

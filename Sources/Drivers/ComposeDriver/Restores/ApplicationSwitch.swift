@@ -82,8 +82,8 @@ struct ApplicationSwitch: Sendable {
         let pages: [Manifest.Page] = record.manifest.pages(or: site.definition.checks)
         var summary: String?
         do throws(PortError) {
-            let sidecars: [String] = record.manifest.sidecars(besides: pages)
-            _ = try await start(deployment, dispensable: sidecars, place: staging.production(of:)).request(pages)
+            let dispensable: [String] = record.manifest.dispensableServices(besides: pages)
+            _ = try await start(deployment, dispensable: dispensable, place: staging.production(of:)).request(pages)
             await warnOfNewerImages(than: deployment)
         } catch {
             guard isLenient, copy.context.interruption == nil else { throw error }

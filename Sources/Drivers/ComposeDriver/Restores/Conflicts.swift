@@ -3,19 +3,23 @@ import FileDriver
 import Ports
 
 extension ComposeSite {
-    /// The data of a backup that another project already runs on, if this one has no container. A recovery of several projects
-    /// that share a volume restores it with the first.
+    /// The data of a backup that a restore leaves to another running project: that project's own volumes, and whatever they
+    /// share if this one has no container. A recovery of several projects thus restores it with the first.
     static func adoptedPaths(of manifest: Manifest, _ docker: Docker) async throws(PortError) -> [Directory] {
         let all: [Container] = try await docker.containers(labelled: Container.directoryLabel)
-        guard !all.contains(where: { $0.project == manifest.deployment.name }) else { return [] }
+        let isPresent: Bool = all.contains { $0.project == manifest.deployment.name }
         let others: [Container] = all.filter {
             $0.isRunning && $0.label(ApplicationCopy.labelKey).isEmpty && $0.directory.exists
-                && $0.directory != manifest.deployment.directory
+                && $0.directory != manifest.deployment.directory && $0.project != manifest.deployment.name
         }
         let used: [JSON] = others.flatMap { $0.json.items("Mounts") }
         return manifest.deployment.allMounts.map(\.mount).filter { mount in
             guard manifest.store(of: mount)?.omission == nil, !manifest.deployment.directory.contains(mount.source)
             else { return false }
+            let owner: String? = mount.volume.flatMap {
+                manifest.deployment.volumes[$0]?.labels[Container.projectLabel]
+            }
+            guard !isPresent || others.contains(where: { $0.project == owner }) else { return false }
             return used.contains {
                 mount.volume == $0["Name"]?.string
                     && (mount.volume != nil || Directory(resolving: $0.text("Source")) == mount.source)

@@ -118,6 +118,8 @@ struct ApplicationCut: Sendable {
             let owner: ChangeLayers? = layers.filter { $0.root.contains(file) }.max {
                 $0.root.path.count < $1.root.path.count
             }
+            // The last layer would delete a file that its scan has not seen.
+            try await cut.wait(until: .caughtUp)
             try await owner?.add(file)
             return .snapshot
         }
@@ -214,6 +216,7 @@ struct ApplicationCut: Sendable {
         // The files must be no older than the rows that refer to them.
         if found.hold == .none || !found.namespaceOwners.isEmpty { try await awaitDatabases(.fixed) }
         try await forEachRoot { (root: ChangeLayers) async throws(PortError) in try await root.finish() }
+        for cut in cuts.values { cut.reach(.caughtUp) }
         // The time for which a final backup leaves them stopped must not run out during its dumps.
         try await awaitDatabases(isFinal ? .saved : .fixed)
     }

@@ -20,6 +20,7 @@ struct BackupChain {
     /// Dates a backup by its cut.
     func describe(_ facts: inout BackupFacts, of backup: ResticBackup) {
         guard let cut = Self.time(Self.cutKey, of: backup) else { return }
+        facts.method = backup[Self.hotKey] ?? ""
         (facts.point.time, facts.point.ended) = (cut, Self.time(Self.releaseKey, of: backup))
         facts.point.until = successor(of: backup.name).flatMap { Self.time(Self.cutKey, of: $0) }
         facts.hasLogInSuccessor = facts.point.until != nil
@@ -27,6 +28,8 @@ struct BackupChain {
 
     static func facts(of taken: ApplicationCut.Taken, after previous: ResticBackup?) -> [String: String] {
         var facts: [String: String] = [cutKey: "\(taken.period.lowerBound)", releaseKey: "\(taken.period.upperBound)"]
+        // A frozen PostgreSQL counts with all its WAL, and so is much larger.
+        facts[hotKey] = taken.manifest.hotCopies?.map(\.service).joined(separator: "+")
         let marks: [String] = taken.logs.compactMap { service, link in link.mark.map { "\(service)=\($0)" } }.sorted()
         // Databases that stayed behind would disagree with the others.
         guard taken.manifest.coldCopies.isEmpty, !marks.isEmpty, marks.count == taken.manifest.databases.count else {
@@ -54,6 +57,7 @@ struct BackupChain {
 
     private static let cutKey: String = "cut"
     private static let releaseKey: String = "released"
+    private static let hotKey: String = "hot"
     private static let marksKey: String = "logs"
     private static let continuesKey: String = "continues"
 }

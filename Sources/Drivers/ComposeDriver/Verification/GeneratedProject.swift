@@ -60,7 +60,7 @@ struct GeneratedProject: Sendable {
             }
         }
         return try await containers().filter { dispensable.contains($0.service) && $0.status != "running" }.map {
-            "\($0.service), which has no data, is \($0.status) (exit code \($0.exitCode))"
+            "\($0.service) is not running (exit code \($0.exitCode)); the restore does not depend on it"
         }
     }
 

@@ -10,9 +10,9 @@ struct IsolatedModel {
     let untested: [String]
     private let manifest: Manifest
 
-    init(_ manifest: Manifest, untested named: [String]) {
+    init(_ manifest: Manifest, untested named: [String], isDrill: Bool = true) {
         func obstacle(_ service: Deployment.Service) -> String? {
-            if service.isIdle { return "was not running" }
+            if service.isIdle, !isDrill || service.hadFailed != true { return "was not running" }
             if named.contains(service.name) { return "is listed as untested" }
             if service.model["devices"] != nil { return "needs a device" }
             return service.mounts.first { manifest.store(of: $0)?.omission == .hostAccess }.map {
@@ -146,11 +146,13 @@ struct IsolatedModel {
 }
 
 extension Manifest {
-    /// The services that have no data, use no database, and serve no page or port.
-    func sidecars(besides pages: [Page]) -> [String] {
+    /// The services that a restore does not depend on: those that had failed anyway, and those that have no data, use no
+    /// database, and serve no port.
+    func dispensableServices(besides pages: [Page]) -> [String] {
         deployment.services.filter { service in
-            !hasData(service) && !service.isDatabase && service.model.items("ports").isEmpty
-                && !deployment.usesDatabase(service)
+            let isSidecar: Bool =
+                !hasData(service) && service.model.items("ports").isEmpty && !deployment.usesDatabase(service)
+            return (isSidecar || service.hadFailed == true) && !service.isDatabase
                 && !pages.contains { $0.service == service.name }
                 && !deployment.services.contains { $0.model.text("network_mode") == "service:\(service.name)" }
         }.map(\.name)

@@ -25,7 +25,7 @@ struct IsolatedRun: Sendable {
 
     private func run(_ request: RestoreRequest) async throws(PortError) {
         let (site, staging): (ComposeSite, Staging) = (copy.site, record.staging)
-        let model = IsolatedModel(record.manifest, untested: site.definition.untested ?? [])
+        let model = IsolatedModel(record.manifest, untested: site.definition.untested ?? [], isDrill: copy.isDrill)
         guard !model.services.isEmpty else {
             throw PortError(.rejected, "no service can run in isolation: \(model.untested.excerpt())")
         }
@@ -51,7 +51,7 @@ struct IsolatedRun: Sendable {
         let memory: Int? = try await site.docker.engine().memory.map { $0 / 2 }
         let pages: [Manifest.Page] = record.manifest.pages(or: site.definition.checks)
         // A drill shows what they need. A recovery must not wait for them.
-        let dispensable: [String] = copy.isDrill ? [] : record.manifest.sidecars(besides: pages)
+        let dispensable: [String] = copy.isDrill ? [] : record.manifest.dispensableServices(besides: pages)
         var json: JSON = model.json(id: copy.id, memory: memory) { staging.place(of: $0, in: .view) }
         json.relaxDependencies(on: dispensable)
         let addresses: FixedAddresses? = await FixedAddresses(of: model.services, in: record.manifest, site.docker)
@@ -75,7 +75,7 @@ struct IsolatedRun: Sendable {
                 copy.context.print("warning: in isolation, \(fault)")
             }
         } catch {
-            guard !record.manifest.sidecars(besides: pages).isEmpty else { throw error }
+            guard !record.manifest.dispensableServices(besides: pages).isEmpty else { throw error }
             throw PortError(
                 error.code,
                 "\(error.message); if a service needs the internet, list it in \(site.setting).untested"

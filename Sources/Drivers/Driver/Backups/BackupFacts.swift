@@ -40,6 +40,8 @@ package struct BackupFacts: Hashable, Sendable {
     package var identity: String?
     /// What is compared with its predecessors, in bytes; `nil` if that is unknown, or if it is incremental.
     package var size: UInt64?
+    /// Its ``size`` is compared only with backups of the same method.
+    package var method: String = ""
     /// The disk space that a restored copy needs.
     package var space: UInt64?
     /// Evidence against it that only its driver can see. It makes the backup suspect.

@@ -51,7 +51,13 @@ struct BackupHistory: Hashable, Codable, Sendable {
         let (key, name): (Key, BackupFileName?) = (backup.key, backup.file?.name)
         let known: Size? = sizes.first { $0.key.written == key.written && $0.key == key }
         guard let bytes = backup.size, bytes != known?.bytes else { return known }
-        return Size(key: key, time: backup.point.time, series: name?.series, format: name?.format ?? "", bytes: bytes)
+        return Size(
+            key: key,
+            time: backup.point.time,
+            series: name?.series,
+            format: name?.format ?? backup.method,
+            bytes: bytes
+        )
     }
 
     /// Why its last restore has failed.

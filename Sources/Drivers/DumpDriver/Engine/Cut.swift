@@ -16,6 +16,8 @@ package final class Cut: Sendable {
         case held
         /// The application need no longer wait for the database.
         case fixed
+        /// The backup has copied the last changed files.
+        case caughtUp
         /// The database has nothing more to do.
         case saved
     }
