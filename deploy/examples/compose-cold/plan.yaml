@@ -13,7 +13,7 @@ regions:
 detection: {confirm: 3m}
 
 checks:
-  # Other regions probe only the host, so a backup that stops the application cannot cause a failover.
+  # Other regions probe only the host, so a backup that holds the application cannot cause a failover.
   host: {uses: tcp, with: {address: "{{region.endpoints.host}}", allow_refused: true}, critical: true, from: [vantage]}
   # Pages after three minutes: a backup's max_downtime, and a minute for the services to start.
   web: {uses: http, with: {url: "{{region.endpoints.web}}/cgi-bin/posts"}, critical: true, from: [local], every: 10s, down_after: 19, up_after: 19}
