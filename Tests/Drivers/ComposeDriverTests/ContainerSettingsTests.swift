@@ -34,6 +34,12 @@ struct ContainerSettingsTests {
         #expect(found == ["image": "web:1", "environment": ["DB_PASS": "x"], "labels": [:], "volumes": []])
     }
 
+    @Test func variableThatWasUnsetStaysUnset() throws {
+        #expect(
+            try settings(#"{"Config": {"Env": ["PATH", "EMPTY="]}}"#)["environment"] == ["PATH": .null, "EMPTY": ""]
+        )
+    }
+
     @Test func imageMountsAndUnknownMountsAreKept() throws {
         let mounts: String = """
             {"Mounts": [{"Type": "image", "Name": "assets:1", "Destination": "/static"},

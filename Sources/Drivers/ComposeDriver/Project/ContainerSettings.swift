@@ -19,6 +19,8 @@ extension Container {
         model.set("command", isCustom ? config["Cmd"]?.ifSet : own("Cmd"))
         let inherited: [String: String] = Container(json: ["Config": image]).variables
         model.set("environment", .object(variables.filter { inherited[$0.key] != $0.value }.mapValues(JSON.text)))
+        // A name without a value removes the image's variable.
+        for name in config.strings("Env") where !name.contains("=") { model.set("environment", name, .null) }
         let labels: [String: JSON] = config.entries("Labels").filter { key, value in
             image[["Labels", key]] != value && !key.hasPrefix("com.docker.compose.")
                 && ![Deployment.filesLabel, Deployment.environmentFilesLabel].contains(key)

@@ -59,10 +59,13 @@ extension Manifest.Page {
 
     /// Makes the request in the container's network namespace. Returns `nil` if the page has the text.
     func mismatch(in container: Container, seconds: Int) async throws(PortError) -> String? {
+        // A service on the host's network may listen on nothing else, also in isolation.
+        let own: [Bool] = container.listeners.filter { $0.port == port }.map(\.isLoopback)
+        let address: String = own.contains(true) && !own.contains(false) ? "127.0.0.1" : container.address
         var curl: [String] = [
             "curl", "--disable", "--silent", "--show-error", "--fail", "--insecure", "--globoff", "--noproxy", "*",
         ]
-        curl += ["--max-time", "\(seconds)", "--connect-to", "::\(container.address):\(port)", "--url", check.url]
+        curl += ["--max-time", "\(seconds)", "--connect-to", "::\(address):\(port)", "--url", check.url]
         let body: [UInt8] = try await BackupTool(container.inNetwork(curl), named: check.url).output(
             atMost: Self.maxBody
         )
