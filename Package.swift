@@ -211,7 +211,7 @@ let drivers: [Target] = [
         [
             "AWS", "AgentFile", "AgentState", "BackupStorage", "CDriverScripts", "CLinux", "ConfigurationFile",
             "Cryptography", "Domain", "Driver", "DumpDriver", "FileDriver", "HTTP", "Host", "Logs", "Ports",
-            "PostgreSQL", "PostgresEngine",
+            "PostgreSQL", "PostgresEngine", "TLS", "YAML",
         ],
         small
     ),

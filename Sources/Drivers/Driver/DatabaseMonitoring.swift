@@ -3,7 +3,7 @@ import Ports
 
 // What a running agent does for a database besides checks and steps. `DriverFactory` chooses the implementations.
 
-/// Watches a server of this host, and restarts it after a crash.
+/// Watches a server of this host, and restarts it after a crash or has its cluster manager act.
 package protocol DatabaseSupervisor: Sendable {
     var name: DatabaseName { get }
     var application: ApplicationID { get }

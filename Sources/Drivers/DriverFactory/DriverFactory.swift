@@ -30,6 +30,7 @@ extension DatabaseDefinition {
         if let rds { return RDSPostgres(database, on: rds, over: web()) }
         if let aurora { return AuroraPostgres(database, on: aurora, over: web()) }
         if let cnpg { return CloudNativePG(database, on: cnpg) }
+        if let patroni { return PatroniPostgres(database, on: patroni, over: web()) }
         return SelfHostedPostgres(database)
     }
 
@@ -37,7 +38,8 @@ extension DatabaseDefinition {
     package func makeSupervisor(named name: DatabaseName, environment: [String: String], fenced: Set<ApplicationID>)
         -> (any DatabaseSupervisor)?
     {
-        ServerSupervisor(ConfiguredDatabase(self, named: name, environment: environment), fenced: fenced)
+        let database = ConfiguredDatabase(self, named: name, environment: environment)
+        return ServerSupervisor(database, fenced: fenced) ?? PatroniSupervisor(database)
     }
 
     /// What this host lacks for it, such as a program.
@@ -55,10 +57,24 @@ extension DatabaseDefinition {
     }
 }
 
-extension ServerDefinition {
-    /// Closes the fence inside the server, for a process that has no running fence.
+extension DatabaseDefinition {
+    /// Closes the fence inside its server on this host, for a process that has no running fence.
     package func makeReadOnly(in directories: AgentDirectories) async throws(PortError) {
-        try await ServerFence.close(self, in: directories)
+        if let localServer { try await ServerFence.close(localServer, in: directories) }
+    }
+}
+
+extension PatroniSurvey {
+    /// The Patroni that runs on this host; of several, the one whose server has that port.
+    package static func ofThisHost(preferring port: UInt16) async throws(PortError) -> PatroniSurvey? {
+        try await PatroniAdoption.survey(preferring: port)
+    }
+}
+
+extension PatroniDefinition {
+    /// Prepares this host's member for an agent, and returns the agent's connection string.
+    package func prepare(password: String) async throws(PortError) -> String {
+        try await PatroniAdoption(self).prepare(password: password)
     }
 }
 

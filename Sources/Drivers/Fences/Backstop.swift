@@ -119,12 +119,14 @@ struct Backstop {
     }
 
     private var service: ResetProgram.Service {
-        ResetProgram.Service(
+        var service = ResetProgram.Service(
             ports: ruleset.ports,
             addresses: ruleset.addresses,
             exempt: ruleset.standbys,
             host: Array(HostAddresses.prefixes.prefix(Self.maxHostAddresses))
         )
+        service.localPorts = ruleset.localPorts
+        return service
     }
 
     private static func reason(forLoading failure: FilterFailure) -> String {

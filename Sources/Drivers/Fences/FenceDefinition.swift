@@ -26,6 +26,9 @@ package struct FenceDefinition: Hashable, Sendable, Codable {
     /// nftables: the addresses, or prefixes, of the guarded server's standbys. They always reach it, so that they get
     /// the last writes too. It must allow them nothing but replication.
     var standbys: [String]?
+    /// nftables: those of `ports` that this host's own processes reach at any time, as Patroni must. The fence inside the
+    /// server stops their writes, like those on the Unix socket.
+    package var localPorts: [UInt16]?
     /// Accepted from files of earlier releases. It has no effect, because the fence covers every client.
     var ignoredClients: [String]?
     /// command: stops writes; exit code 0 means that writes are impossible.
@@ -46,6 +49,7 @@ package struct FenceDefinition: Hashable, Sendable, Codable {
     private enum CodingKeys: String, CodingKey {
         case kind, ports, addresses, standbys, close, open, extend, user, limit
         case dsnFile = "dsn_file"
+        case localPorts = "local_ports"
         case ignoredClients = "ignore_clients"
         case fenceTimeout = "fence_timeout"
         case hardStop = "hard_stop"
@@ -127,6 +131,7 @@ extension FenceDefinition {
             ports: try values.decodeIfPresent([UInt16].self, forKey: .ports),
             addresses: try values.decodeIfPresent([String].self, forKey: .addresses),
             standbys: try values.decodeIfPresent([String].self, forKey: .standbys),
+            localPorts: try values.decodeIfPresent([UInt16].self, forKey: .localPorts),
             ignoredClients: try values.decodeIfPresent([String].self, forKey: .ignoredClients),
             close: try values.decodeIfPresent(ConfiguredCommand.self, forKey: .close),
             open: try values.decodeIfPresent(ConfiguredCommand.self, forKey: .open),

@@ -16,7 +16,11 @@ struct FencedConnections {
     func reset() throws(FilterFailure) {
         guard ruleset.defect == nil else { return }
         let own = try TCPConnections()
-        for port in ruleset.ports { try own.reset(port: port, where: isFenced) }
+        for port in ruleset.ports {
+            try own.reset(port: port) { server, client in
+                isFenced(server, client) && !(ruleset.localPorts.contains(port) && isOfHost(client))
+            }
+        }
         guard !ruleset.addresses.isEmpty else { return }
         for container in try containers() {
             for port in ruleset.ports {

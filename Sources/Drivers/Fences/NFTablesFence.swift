@@ -50,7 +50,8 @@ package actor NFTablesFence: Fence {
             application: application,
             ports: definition.ports ?? [],
             addresses: definition.addresses ?? [],
-            standbys: definition.standbys ?? []
+            standbys: definition.standbys ?? [],
+            localPorts: definition.localPorts ?? []
         )
         kernel = Kernel(ruleset)
         let bound = FenceBound(

@@ -17,12 +17,21 @@ struct NFTablesRuleset: Sendable {
     let ports: [UInt16]
     let addresses: [AddressPrefix]
     let standbys: [AddressPrefix]
+    /// The ports that this host's own processes reach at any time.
+    let localPorts: [UInt16]
     /// Why the settings cannot be used; `nil` if they can.
     let defect: String?
     /// Whether a server's packet becomes a reset. Otherwise it is rejected like a client's.
     var rewritesPackets: Bool = true
 
-    init(application: ApplicationID, ports: [UInt16], addresses: [String], standbys: [String]) {
+    init(
+        application: ApplicationID,
+        ports: [UInt16],
+        addresses: [String],
+        standbys: [String],
+        localPorts: [UInt16] = []
+    ) {
+        self.localPorts = localPorts
         self.application = application
         self.ports = ports
         self.addresses = addresses.compactMap(AddressPrefix.init)
@@ -109,7 +118,7 @@ struct NFTablesRuleset: Sendable {
             Chain(name: "redirected", hook: .output(priority: 0), rules: rules(to: .destination)),
         ]
             // Both hosts may name the same standbys, but no process of this host is one.
-            + gates(standbyIs: { [.isLocal($0, false)] }, refusal: .reset)
+            + gates(standbyIs: { [.isLocal($0, false)] }, localPorts: localPorts, refusal: .reset)
     }
 
     private var bridgeChains: [Chain] {
@@ -124,12 +133,15 @@ struct NFTablesRuleset: Sendable {
                 rules: rules(to: .destination) + rules(to: .source)
             ),
             Chain(name: "forwarded", hook: .forward(priority: Self.raw), rules: flooded),
-        ] + gates(standbyIs: { _ in [] }, refusal: .divertToHost)
+        ] + gates(standbyIs: { _ in [] }, localPorts: [], refusal: .divertToHost)
     }
 
-    private func gates(standbyIs more: (RuleTerm.End) -> [RuleTerm], refusal: RuleTerm) -> [Chain] {
+    private func gates(standbyIs more: (RuleTerm.End) -> [RuleTerm], localPorts: [UInt16], refusal: RuleTerm) -> [Chain]
+    {
         func exemptions(_ end: RuleTerm.End) -> [[RuleTerm]] {
-            standbys.map { [.address(end, $0)] + more(end) + [.return] }
+            let server: RuleTerm.End = end == .source ? .destination : .source
+            return standbys.map { [.address(end, $0)] + more(end) + [.return] }
+                + localPorts.map { [.port(server, $0), .isLocal(end, true), .return] }
         }
         // Twice: before Linux 6.17 a lookup that races with a transaction can miss both the old element and the new one.
         let permitted = [[RuleTerm]](repeating: [.protocolIn(Self.lease.name), .return], count: 2)

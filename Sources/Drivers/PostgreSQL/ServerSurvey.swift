@@ -41,6 +41,25 @@ extension ActivityProbe {
         )
     }
 
+    /// What shows, from another host, whether a primary follows a lease.
+    package enum LeaseSign: Sendable {
+        case open
+        /// Its watchdog has made it read-only.
+        case ended
+        /// No agent with a lease has started a watchdog in it.
+        case unwatched
+    }
+
+    /// `nil` for a standby.
+    package func leaseSign(within limit: Duration) throws(PostgresFailure) -> LeaseSign? {
+        let query: String = """
+            SELECT pg_is_in_recovery() AS standby, \(SystemSettings.fencesClientsQuery) AS fenced, EXISTS (SELECT FROM pg_locks
+                WHERE locktype = 'advisory' AND (classid, objid) = (\(ServerFenceScript.watchdogLock)) AND mode = 'ExclusiveLock') AS watched
+            """
+        guard let row = try ask(query, within: limit).first, !row.flag("standby") else { return nil }
+        return row.flag("fenced") ? .ended : row.flag("watched") ? .open : .unwatched
+    }
+
     /// After the permission has ended: whether the last permitted commits have too, and the watchdog has acted.
     package func hasStoppedWriting(within limit: Duration) -> Bool {
         let query: String = """

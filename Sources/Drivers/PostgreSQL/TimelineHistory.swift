@@ -37,6 +37,21 @@ package struct TimelineHistory: Hashable, Sendable, CustomStringConvertible {
         return fork
     }
 
+    /// One timeline of a server's WAL.
+    package struct Branch: Hashable, Sendable {
+        package let timeline: Int
+        package let start: LogPosition
+        /// `nil` for the current one.
+        package let end: LogPosition?
+    }
+
+    /// The timelines that lead to that one, and then that one.
+    package func branches(upTo timeline: Int) -> [Branch] {
+        let timelines: [Int] = ends.keys.sorted() + [timeline]
+        let starts: [LogPosition] = [LogPosition(bytes: 0)] + timelines.compactMap { ends[$0] }
+        return zip(timelines, starts).map { Branch(timeline: $0, start: $1, end: ends[$0]) }
+    }
+
     /// Whether it includes the whole other history.
     package func begins(as other: TimelineHistory) -> Bool { other.ends.allSatisfy { ends[$0.key] == $0.value } }
 

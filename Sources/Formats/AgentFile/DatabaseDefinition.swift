@@ -17,13 +17,15 @@ package struct DatabaseDefinition: Sendable, Codable {
     package var aurora: Aurora?
     /// The Cluster of CloudNativePG that it is.
     package var cnpg: CNPG?
+    /// The Patroni cluster that its server on this host is a member of.
+    package var patroni: PatroniDefinition?
 
     package typealias RDS = SideBySide<RDSDefinition, AWSServiceDefinition>
     package typealias Aurora = SideBySide<AuroraDefinition, AWSServiceDefinition>
     package typealias CNPG = SideBySide<CloudNativePGDefinition, KubernetesAccess>
 
     private enum CodingKeys: String, CodingKey {
-        case address, server, rds, aurora, cnpg
+        case address, server, rds, aurora, cnpg, patroni
         case dsnFile = "dsn_file"
         case dsnVariable = "dsn_env"
     }
@@ -32,6 +34,9 @@ package struct DatabaseDefinition: Sendable, Codable {
 
     /// Whether a cloud service or a Kubernetes operator runs its server, so that no agent is on the same host.
     package var isManaged: Bool { rds != nil || aurora != nil || cnpg != nil }
+
+    /// The application whose data it has; `nil` where agent.yaml does not say.
+    package var application: ApplicationID? { server?.application ?? patroni?.application }
 
     package var place: Place { Place(file: dsnFile, variable: dsnVariable) }
 
@@ -43,9 +48,10 @@ package struct DatabaseDefinition: Sendable, Codable {
         DatabaseAction.allCases.filter { action in
             switch action {
             case .promote: true
-            case .fence: server != nil || isManaged && hasPlace
+            case .fence: server != nil || patroni != nil || isManaged && hasPlace
             case .unfence: server != nil
-            case .rejoin: server?.source != nil || rds?.own.source != nil || aurora != nil || cnpg != nil
+            case .rejoin:
+                server?.source != nil || rds?.own.source != nil || aurora != nil || cnpg != nil || patroni != nil
             case .follow: server?.source != nil || aurora != nil
             }
         }
@@ -111,6 +117,12 @@ extension DatabaseDefinition {
     /// - Parameter key: where agent.yaml defines it.
     /// - Throws: ``PortError/Code/rejected`` naming the setting to correct.
     package func validate(at key: String) throws(PortError) {
+        if let patroni {
+            guard server == nil, !isManaged else {
+                throw PortError(.rejected, "\(key): write only one of patroni, cnpg, aurora, rds and server")
+            }
+            try patroni.validate(at: "\(key).patroni")
+        }
         if let cnpg {
             guard server == nil, rds == nil, aurora == nil else {
                 throw PortError(.rejected, "\(key): write only one of cnpg, aurora, rds and server")

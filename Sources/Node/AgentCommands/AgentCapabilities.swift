@@ -154,7 +154,7 @@ package struct AgentCapabilities: Sendable {
     package func promotions(behind fences: [ApplicationID: FenceDefinition]) -> [ApplicationID: Set<HookName>] {
         var promotions: [ApplicationID: Set<HookName>] = [:]
         for (name, database) in databases {
-            guard let application = database.server?.application, let fence = fences[application],
+            guard let application = database.application, let fence = fences[application],
                 database.isPromoted(behind: fence, named: name, in: environment)
             else { continue }
             promotions[application, default: []].insert(database.engine.hook(.promote, for: name))
@@ -166,7 +166,7 @@ package struct AgentCapabilities: Sendable {
     package func describeDatabases() async -> [DatabaseDescription] {
         let described = await withTaskGroup(of: DatabaseDescription.self) { group in
             for (name, database) in databases {
-                group.addTask { await checks.describe(name, of: database.server?.application) }
+                group.addTask { await checks.describe(name, of: database.application) }
             }
             return await group.reduce(into: []) { $0.append($1) }
         }

@@ -151,9 +151,12 @@ extension AgentConfiguration {
 
     package var databaseDefinitions: [DatabaseName: DatabaseDefinition] {
         get throws(PortError) {
-            let databases = resources.databases ?? [:]
+            var databases = resources.databases ?? [:]
             for (name, database) in databases.sorted(by: { $0.key < $1.key }) {
                 let key = "databases.\(name)"
+                if let patroni = database.patroni {
+                    databases[name]?.patroni?.application = try fence(of: patroni, at: "\(key).patroni")
+                }
                 try require(DatabaseAction.allCases.flatMap { $0.hooks(for: name) }, at: key)
                 if let application = database.server?.application, fencing.fences?[application] == nil,
                     !mayBeUnfenced(database)
@@ -169,6 +172,20 @@ extension AgentConfiguration {
             }
             return databases
         }
+    }
+
+    /// `nil` with an explicit `fences: {}`.
+    private func fence(of patroni: PatroniDefinition, at key: String) throws(PortError) -> ApplicationID? {
+        if fencing.fences?.isEmpty == true { return patroni.application }
+        let fenced: [ApplicationID] = Array((fencing.fences ?? [:]).keys)
+        guard let application = patroni.application ?? (fenced.count == 1 ? fenced.first : nil),
+            fenced.contains(application)
+        else {
+            let remedy: String = "name the fence of this file under whose lease the cluster takes writes"
+            throw PortError(.rejected, "\(key).application: \(remedy); for fencing: none, write fences: {}")
+        }
+        try refuseStatelessFence(of: application, storedIn: key)
+        return application
     }
 
     func refuseStatelessFence(of application: ApplicationID, storedIn key: String) throws(PortError) {
@@ -193,7 +210,7 @@ extension AgentConfiguration {
                 try backup.validate(at: key)
                 if let take = backup.take {
                     let owner: ApplicationID? = backup.restore?.replaces.flatMap {
-                        resources.databases?[$0]?.server?.application
+                        resources.databases?[$0]?.application
                     }
                     backups[name]?.take?.application = try fence(for: take, owner: owner, at: "\(key).take.application")
                 }

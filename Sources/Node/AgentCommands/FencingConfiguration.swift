@@ -113,8 +113,8 @@ extension FencingConfiguration {
             AgentConfiguration.lastGood(replacing: path, isUrgent: true)?.value
             ?? (try? AgentConfiguration.read(path) { $0 })
         for (name, database) in (try? file?.databaseDefinitions) ?? [:] {
-            guard let server = database.server, server.application == application else { continue }
-            do throws(PortError) { try await server.makeReadOnly(in: directories) } catch {
+            guard database.application == application else { continue }
+            do throws(PortError) { try await database.makeReadOnly(in: directories) } catch {
                 log.error(
                     "a server was not made read-only",
                     metadata: ["database": "\(name)", "reason": "\(error.message)"]

@@ -205,7 +205,25 @@ package struct LocalCheckRunner: CheckRunner {
     }
 
     private func connect(_ check: AssignedCheck) async -> Observation {
-        let place = check.with["address"]?.scalarText.flatMap { HostAndPort($0) }
+        guard let list = check.with["any_of"]?.scalarText else {
+            return await connect(check, to: check.with["address"]?.scalarText)
+        }
+        // A task group would wait for a lost host's timeout.
+        let addresses: [String] = list.fields(separatedBy: ",")
+        let (results, sink): (AsyncStream<Observation>, AsyncStream<Observation>.Continuation) =
+            AsyncStream.makeStream()
+        for address in addresses { Task { sink.yield(await connect(check, to: address.trimmed)) } }
+        var others: [Observation] = []
+        for await result in results.prefix(addresses.count) {
+            if result.outcome == .passed { return result }
+            others.append(result)
+        }
+        // An address that could not be tried may be the one that works.
+        return others.first { $0.outcome == .notRun } ?? others.last ?? .notRun("the check names no host and port")
+    }
+
+    private func connect(_ check: AssignedCheck, to address: String?) async -> Observation {
+        let place = address.flatMap { HostAndPort($0) }
         let portText = check.with["port"]?.scalarText
         guard let host = place?.host ?? check.with["host"]?.scalarText,
             let port = place?.port ?? portText.flatMap({ UInt16($0) })

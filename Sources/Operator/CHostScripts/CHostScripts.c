@@ -38,6 +38,9 @@ const char *const host_script_etcd = (const char[]){
 const char *const host_script_find_database = (const char[]){
 #embed "Files/find-database.sh" suffix(, 0)
 };
+const char *const host_script_find_patroni = (const char[]){
+#embed "Files/find-patroni.sh" suffix(, 0)
+};
 const char *const host_script_history = (const char[]){
 #embed "Files/history.sh" suffix(, 0)
 };
@@ -53,6 +56,9 @@ const char *const host_script_need_journal = (const char[]){
 const char *const host_script_need_rsync = (const char[]){
 #embed "Files/need-rsync.sh" suffix(, 0)
 };
+const char *const host_script_patroni = (const char[]){
+#embed "Files/patroni.sh" suffix(, 0)
+};
 const char *const host_script_pgbackrest_push = (const char[]){
 #embed "Files/pgbackrest-push.sh" suffix(, 0)
 };
@@ -67,6 +73,9 @@ const char *const host_script_repository_folder = (const char[]){
 };
 const char *const host_script_rotate_secret = (const char[]){
 #embed "Files/rotate-secret.sh" suffix(, 0)
+};
+const char *const host_script_server = (const char[]){
+#embed "Files/server.sh" suffix(, 0)
 };
 const char *const host_script_uninstall = (const char[]){
 #embed "Files/uninstall.sh" suffix(, 0)

@@ -163,7 +163,8 @@ enum StatusText {
             + StyledText(" · epoch \(view.epoch) · plan \(view.planVersion)", .faint) + inactive
         let onCall = view.onCall.map { [StyledText("  on call: ", .faint) + StyledText($0)] } ?? []
         let facts: [StyledText] = [title] + ProtectionText(view, times).lines
-        return facts + onCall + lastMove(view, times) + regions(view).lines(indent: 2) + problems(view, times)
+        return facts + onCall + lastMove(view, times) + regions(view).lines(indent: 2) + members(view)
+            + problems(view, times)
             + watched(view, times)
     }
 
@@ -205,6 +206,12 @@ enum StatusText {
             )
         }
         return table
+    }
+
+    private static func members(_ view: ApplicationView) -> [StyledText] {
+        view.regions.compactMap { region in
+            region.memberList.map { StyledText("  members in \(region.region): ", .faint) + $0 }
+        }
     }
 
     /// Everything that is wrong or unusual about the application, one line each.

@@ -22,8 +22,9 @@ struct HostScript: Sendable {
     static let makeEtcdRenewable = HostScript(host_script_make_etcd_renewable)
     static let needJournal = HostScript(host_script_need_journal)
     static let needRsync = HostScript(host_script_need_rsync)
+    static let patroni = HostScript(host_script_server, host_script_patroni)
     static let pgBackRestPush: HostScript = HostScript(host_script_pgbackrest_push)
-    static let postgres = HostScript(host_script_postgres)
+    static let postgres = HostScript(host_script_server, host_script_postgres)
     static let putDER = HostScript(host_script_put_der)
     static let unpack = HostScript(host_script_unpack)
 
@@ -41,6 +42,7 @@ struct HostScript: Sendable {
     )
     static let changeAddress = HostScript(host_script_archives, host_script_change_address)
     static let findDatabase: HostScript = HostScript(host_script_find_database)
+    static let findPatroni = HostScript(host_script_find_patroni)
     static let history = HostScript(host_script_history)
     static let maintenance = HostScript(host_script_maintenance)
     static let rotateSecret = HostScript(

@@ -4,7 +4,8 @@ import ArgumentParser
 package enum SetupCommands {
     /// In the order in which the help lists them.
     package static let all: [any ParsableCommand.Type] = [
-        InitCommand.self, CheckCommand.self, AddApplicationCommand.self, RemoveApplicationCommand.self,
+        InitCommand.self, DeployCommand.self, CheckCommand.self, AddApplicationCommand.self,
+        RemoveApplicationCommand.self,
         AddHostCommand.self, AddControllersCommand.self, RenderStackCommand.self, RenderManifestsCommand.self,
         PKICommand.self, ChangeAddressCommand.self, RotateSecretCommand.self, UninstallCommand.self,
     ]

@@ -37,6 +37,8 @@ package final class ResetProgram {
         let addresses: [AddressPrefix]
         let exempt: [AddressPrefix]
         let host: [AddressPrefix]
+        /// The ports whose packets to this host stay as they are.
+        package var localPorts: [UInt16] = []
 
         /// - Parameters:
         ///   - ports: the service's ports.
@@ -157,8 +159,15 @@ private struct ResetCode {
         code.jump(to: pass)
         code.place(hasAddress)
         let destination: Int16 = header.source + header.addressLength
-        jump(to: reset, ifAddressAt: destination, isIn: Self.prefixes(service.host, of: header))
+        let host: [AddressPrefix] = Self.prefixes(service.host, of: header)
+        let isLocal: Label = code.makeLabel()
+        jump(to: isLocal, ifAddressAt: destination, isIn: host)
         jump(to: pass, ifAddressAt: destination, isIn: Self.prefixes(service.exempt, of: header))
+        code.jump(to: reset)
+        guard !host.isEmpty else { return }
+        code.place(isLocal)
+        code.load(.r0, .bits16, at: Self.tcp)
+        for port in service.localPorts { code.jump(to: pass, if: .r0, BPF_JEQ, .number(Int32(port.bigEndian))) }
         code.jump(to: reset)
     }
 

@@ -12,7 +12,7 @@ struct AgentProgram: AsyncParsableCommand {
         commandName: "holdfast-agent",
         abstract: "Monitors one host, controls whether it accepts writes, and runs recovery steps on it.",
         version: ProgramVersion.text,
-        subcommands: [GuardCommand.self] + StepCommands.all + [TableFenceCommand.self],
+        subcommands: [GuardCommand.self] + StepCommands.all + [TableFenceCommand.self, PatroniCommand.self],
         defaultSubcommand: GuardCommand.self
     )
 

@@ -318,7 +318,7 @@ actor AgentReload {
                                 == true
                         } report: { reason in
                             logger.error(
-                                "restarting a database server",
+                                "repairing a database server",
                                 metadata: ["database": "\(supervisor.name)", "reason": "\(reason)"]
                             )
                         }

@@ -99,8 +99,8 @@ struct UninstallFenceCommand: AsyncParsableCommand {
             let server = try PortFencedServer(
                 of: application,
                 agents: try ConnectionString(try database.place.connectionString(of: name, in: environment)),
-                superuser: try ownerPlace().map { try ConnectionString($0) },
-                server: database.server
+                superuser: try ownerPlace().map { try ConnectionString($0) } ?? database.superuserLogin(),
+                server: database.localServer
             )
             guard !server.isStandby else { continue }
             if state == .closed { try refuse("the server \(name) is a primary", remedy: Self.rejoining) }
@@ -109,7 +109,9 @@ struct UninstallFenceCommand: AsyncParsableCommand {
         guard !dryRun else { return }
         for (name, database) in behind {
             let place: String = try database.place.connectionString(of: name, in: environment)
-            guard let server = database.server ?? ServerDefinition(running: ActivityProbe { place }, for: application)
+            guard
+                let server = database.localServer
+                    ?? ServerDefinition(running: ActivityProbe { place }, for: application)
             else { continue }
             try await ServerFence.remove(from: server, in: file.fencing.directories)
         }

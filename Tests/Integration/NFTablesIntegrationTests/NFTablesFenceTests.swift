@@ -22,6 +22,7 @@ import Testing
         ports: [UInt16] = [5432, 6432],
         addresses: [String] = [],
         standbys: [String] = [],
+        localPorts: [UInt16] = [],
         limit: Duration = .seconds(20)
     ) -> NFTablesFence {
         let definition = FenceDefinition(
@@ -30,6 +31,7 @@ import Testing
             ports: ports,
             addresses: addresses,
             standbys: standbys,
+            localPorts: localPorts,
             limit: ConfiguredDuration(limit)
         )
         return NFTablesFence(definition, for: application, in: hosts.filter, log: testLog)
@@ -128,6 +130,16 @@ import Testing
                 #expect(await reach(hosts) == [true, false, false])
                 #expect(await goesOn(standby), "no connection of theirs is cut")
             }
+            #expect(await fence.closeAgain() == .wasClosed)
+        }
+    }
+
+    @Test func onlyTheHostItselfReachesALocalPortWhileTheFenceIsClosed() async throws {
+        try await withServer { hosts, _ throws in
+            let fence = fence(hosts, localPorts: [5432])
+            await fence.close()
+            #expect(await reach(hosts) == [false, true, true])
+            #expect(await reach(hosts, port: 6432) == [false, false, false])
             #expect(await fence.closeAgain() == .wasClosed)
         }
     }

@@ -17,6 +17,7 @@ from testbed.bench import many
 from testbed.bench import monitoring
 from testbed.bench import objects
 from testbed.bench import overload
+from testbed.bench import patroni
 from testbed.bench import recovery
 from testbed.bench import restore
 from testbed.bench import self_failures
@@ -64,6 +65,7 @@ def main():
     one.set_defaults(measure=measure_failover)
     beside.add_command(commands)
     self_failures.add_command(commands)
+    patroni.add_command(commands)
     many.add_command(commands)
     throttle.add_command(commands)
     one = commands.add_parser("console", help="the console with many applications and agents, and failovers with and without it")

@@ -59,4 +59,4 @@ class Supervised(Postgres):
 
     def agent_restarts(self) -> list[float]:
         """When an agent tried to restart a server."""
-        return sorted(at for region in SERVING for at in self.units.said(region.agents[0], "restarting a database server"))
+        return sorted(at for region in SERVING for at in self.units.said(region.agents[0], "repairing a database server"))

@@ -280,6 +280,8 @@ extension AdminRequests {
         )
         view.isDormant = state.isDormant(region.id) ? true : nil
         view.isUnchecked = monitoring.isUnchecked(region, state) ? true : nil
+        let members: [MemberView] = monitoring.memberViews(in: region.id, state.plan)
+        view.members = members.isEmpty ? nil : members
         return view
     }
 

@@ -23,7 +23,11 @@ extension GraphBuilder {
         let seen: [Result] = results(in: region) { $0.database == name }
         // A gauge that fails with figures has reached the server: that is a fault of replication.
         let down: [Result] = seen.filter { $0.isDown && !$0.isAboutLag }
-        let observed: [ObservedSymptom] = symptoms(in: region).filter { $0.database == name }
+        let members: [MemberView] = monitoring.memberViews(in: region, state.plan).filter { $0.database == name }
+        let ignored: Set<AgentID> = monitoring.bystanders(of: name, in: region, state.plan)
+        let observed: [ObservedSymptom] = symptoms(in: region).filter {
+            $0.database == name && ($0.symptom.impact != .outage || !ignored.contains($0.agent))
+        }
         let isExpected: Bool = !observed.isEmpty && monitoring.expectsSymptoms(of: state, in: region)
         let alerts: [ObservedSymptom] = isExpected ? [] : observed.filter { $0.alert(of: state) != nil }
         let outage: ObservedSymptom? = alerts.first { $0.symptom.impact == .outage }
@@ -119,6 +123,16 @@ extension GraphBuilder {
                 evidence: idle.map(\.text),
                 remedy: .manual("repair the agents' access to it; for their reports", check: "holdfast agents")
             )
+        } else if let lost = members.first(where: { $0.state == .down || $0.state == .stalled }) {
+            (node.dependsOn, impact) = (hosts, max(impact, .failover))
+            node.mark(
+                .degraded,
+                "\(title) lacks its member \(lost.summary)",
+                remedy: .manual(
+                    "repair the server on the host of \(lost.agent); for details",
+                    check: "holdfast explain \(region)"
+                )
+            )
         } else if let risk = alerts.first {
             (node.dependsOn, impact) = (hosts, max(impact, .failover))
             node.mark(.degraded, risk.headline, remedy: remedy)
@@ -132,6 +146,10 @@ extension GraphBuilder {
             }
             confirm(&node, by: seen)
             node.evidence = seen.prefix(2).map(\.text)
+        }
+        if !members.isEmpty {
+            node.label = node.label.map { "\($0) \(members.count(where: \.isWorking))/\(members.count)" }
+            node.evidence.append("members: \(members.map(\.summary).joined(separator: ", "))")
         }
         // A risk is not why a server has failed.
         let leading: [ObservedSymptom] = alerts.filter { ($0.symptom.impact == .risk) == (node.state == .degraded) }

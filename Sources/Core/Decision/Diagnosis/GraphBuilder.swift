@@ -170,13 +170,15 @@ struct GraphBuilder {
     /// The first few results of each check that counts in the region, failures first.
     func results(in region: RegionID, where fits: (CheckDefinition) -> Bool) -> [Result] {
         let heard: [AgentView] = agents(in: region).heard
+        let ignored: Bystanders = monitoring.bystanders(in: region, state.plan)
         let counted: [CheckDefinition] = state.plan.checks.filter {
             fits($0) && (region == active || $0.isOnlyForActive != true)
         }
         return counted.flatMap { check -> [Result] in
             func first(where isWanted: (CheckReport) -> Bool) -> [Result] {
                 var found: [Result] = []
-                for agent in heard where found.count < DependencyGraph.maxSimilar {
+                for agent in heard
+                where found.count < DependencyGraph.maxSimilar && !ignored.contains(agent.id, for: check.id) {
                     let report: CheckReport? = agent.report(
                         of: ReplicationView.Gauge(application: application, check: check.id)
                     )

@@ -172,8 +172,11 @@ extension GateEvaluator {
         let assessment = monitoring.assessment(of: target, for: application)
         let agents = monitoring.agents.all(in: target, where: \.isConnected)
         let reports = agents.flatMap { $0.reports(on: application, subject: target) }
-        let failing: [CheckID] = agents.flatMap(\.failedAt.keys)
-            .filter { $0.application == application && state.plan.check($0.check)?.holdsMoves == true }.map(\.check)
+        let ignored: Bystanders = monitoring.bystanders(in: target, state.plan)
+        let failing: [CheckID] = agents.flatMap { agent in
+            agent.failedAt.keys.filter { !ignored.contains(agent.id, for: $0.check) }
+        }
+        .filter { $0.application == application && state.plan.check($0.check)?.holdsMoves == true }.map(\.check)
         let down: [CheckReport] = reports.filter { $0.status == .down && failing.contains($0.check) }
         let gauges = state.plan.gauges(of: .replicationLag).map(\.id)
         let pages = down.filter { !$0.hasBeenUp && state.plan.check($0.check)?.uses.kind == .http }
@@ -261,12 +264,16 @@ extension AgentView {
 }
 
 extension GateEvaluator {
-    /// Databases that the application's runbooks would promote there, but that are not standbys.
+    /// Databases that the application's runbooks would promote there, or that its checks measure, but that are not
+    /// standbys.
     func databasesWithoutSource(in region: RegionID, _ state: ApplicationState) -> [String] {
         let seen = monitoring.agents.all(in: region, where: \.isConnected)
-        return state.plan.promotedDatabases.filter { database in
-            seen.contains { $0.isPrimary(database, of: state.plan) }
-                || isLeftAsPrimary(database, in: region, state)
+        let (plan, promoted): (Plan, [String]) = (state.plan, state.plan.promotedDatabases)
+        return (promoted + plan.gauges(of: .replicationLag).compactMap(\.database?.rawValue)).unique.filter {
+            database in
+            seen.contains {
+                $0.isPrimary(database, of: plan) && !monitoring.isFormerLeader($0, of: DatabaseName(database), plan)
+            } || promoted.contains(database) && isLeftAsPrimary(database, in: region, state)
         }
     }
 

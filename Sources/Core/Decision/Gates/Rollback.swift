@@ -105,7 +105,12 @@ extension GateEvaluator {
             wasActivated(before: move.header)
         else { return false }
         let rejoin = DatabaseAction.rejoin.hooks(for: DatabaseName(database))
-        let isStandby = samples(of: database, in: region, state).contains { $0.figure(.received) != nil }
+        // A cluster manager fences by demoting. Until the target is promoted, that standby has no source.
+        let isDemoted: Bool =
+            monitoring.isManaged(DatabaseName(database), in: region, state.plan)
+            && (!move.steps.contains { $0.step.action.databaseAction == .promote && $0.isDone }
+                || state.openProposal?.cause.operatorRequest?.undoes != nil)
+        let isStandby = !isDemoted && samples(of: database, in: region, state).contains { $0.figure(.received) != nil }
         return !isStandby
             && !move.steps.contains {
                 $0.step.action.hook.map(rejoin.contains) == true && move.hasSucceeded($0.step.id)

@@ -83,6 +83,7 @@ enum LocalEvidence: Hashable, Sendable {
     case down(CheckID, by: AgentID, summary: String)
     case blocked(CheckID, by: AgentID, summary: String)
     case fenced([AgentID])
+    case repairing(DatabaseName, until: Instant)
 
     fileprivate var isAllHeard: Bool { if case .reporting(let count, let all) = self { count == all } else { false } }
 
@@ -90,7 +91,7 @@ enum LocalEvidence: Hashable, Sendable {
         switch self {
         case .noAgents, .allDrained, .down, .blocked, .fenced: true
         case .reporting(let count, let expected): count < expected
-        case .notHeard: false
+        case .notHeard, .repairing: false
         }
     }
 
@@ -103,6 +104,8 @@ enum LocalEvidence: Hashable, Sendable {
         case .down(let check, let agent, let summary): "agent \(agent): \(check) down, \(summary)"
         case .blocked(let check, let agent, let summary): "agent \(agent): \(check) blocked, \(summary)"
         case .fenced(let agents): "Holdfast itself blocks its writes: the fence of \(agents.names) stays closed"
+        case .repairing(let database, let end):
+            "database \(database) is being repaired within the region, which gets \(max(end - now, .zero).roundedText) more"
         }
     }
 }
@@ -124,6 +127,7 @@ package struct JudgedRegion: Hashable, Sendable {
     var allowance = MoveAllowance.none
     /// Its fences have been closed for too long.
     var fencedPrimary: FencedPrimary?
+    var localRepair: LocalRepair?
     /// Its guardians get promises, so their silence does not mean that they are fenced.
     var isOnPromises: Bool = false
     /// The region of the judging controller.

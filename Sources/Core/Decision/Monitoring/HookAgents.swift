@@ -11,7 +11,10 @@ extension Monitoring {
         }
         // The first agent that has a hook runs it, and another application's hosts may have a hook of the same name.
         let isForOthers = { (agent: AgentView) in !agent.guarded.isEmpty && !agent.guarded.contains(application) }
-        let own: [HookAgent] = (agents.filter { !isForOthers($0) } + agents.filter(isForOthers)).map { agent in
+        // Steps on a database or its backups belong on the member that leads.
+        let ignored: [Bystanders] = plan.regions.map { bystanders(in: $0.id, plan) }
+        let isLast = { (agent: AgentView) in isForOthers(agent) || ignored.contains { $0.contains(agent.id) } }
+        let own: [HookAgent] = (agents.filter { !isLast($0) } + agents.filter(isLast)).map { agent in
             HookAgent(
                 id: agent.id,
                 region: agent.region,

@@ -33,9 +33,14 @@ extension Monitoring {
     /// Why the lag of a standby in that region says nothing about the active primary's writes; `nil` if it does.
     func lineageDoubt(in region: RegionID, by checks: [CheckID], _ state: ApplicationState) -> String? {
         guard region != state.assignment.region, !isPlanted(.anyLineageCounts) else { return nil }
-        let own: [AgentView] = agents.all(in: region) { $0.isExpected(at: now.instant) }
-        let heard: [AgentView] = own.filter { $0.isHeard(within: state.plan.detection.silenceAfter, at: now.instant) }
+        let ignored: Bystanders = bystanders(in: region, state.plan)
         return checks.firstNonNil { check in
+            let own: [AgentView] = agents.all(in: region) {
+                $0.isExpected(at: now.instant) && !ignored.contains($0.id, for: check)
+            }
+            let heard: [AgentView] = own.filter {
+                $0.isHeard(within: state.plan.detection.silenceAfter, at: now.instant)
+            }
             let gauge = ReplicationView.Gauge(application: state.plan.application, check: check)
             // As for the lag, the last report of a lost agent counts only if no other agent reports.
             let reported: [WALLineage] = heard.compactMap { $0.replication.followed[gauge] }

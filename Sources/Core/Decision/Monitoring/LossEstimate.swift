@@ -16,12 +16,12 @@ extension LossEstimate {
         from source: RegionID,
         in target: RegionID,
         agents: [AgentView],
+        besides bystanders: Bystanders = Bystanders(),
         silence: Duration,
         mayWriteFor: Duration,
         writesEnded: Instant?,
         at now: Instant
     ) {
-        let sources = agents.filter { $0.region == source }.map(\.replication)
         // Reports of an agent that has been removed no longer count.
         let standbys = agents.filter { $0.region == target && $0.isExpected(at: now) }
         // The worst of each database.
@@ -29,7 +29,10 @@ extension LossEstimate {
         let reported = includesReported ? standbys.flatMap { $0.replication.gauges(of: application) } : []
         let all = Set(gauges.map { ReplicationView.Gauge(application: application, check: $0) } + reported)
         for gauge in all.sorted(by: { $0.check < $1.check }) {
-            let standbys = standbys.filter { $0.replication.hasReportedStandby(of: gauge) }
+            let sources: [ReplicationView] = agents.filter { $0.region == source }.currentSources(of: gauge)
+            let standbys = standbys.filter {
+                $0.replication.hasReportedStandby(of: gauge) && !bystanders.contains($0.id, for: gauge.check)
+            }
             guard !standbys.isEmpty else { return nil }
             // The last report of a lost agent counts only if no other agent reports.
             let heard = standbys.filter { $0.isHeard(within: silence, at: now) }
@@ -150,6 +153,18 @@ extension Shortfall {
     private static var maxReportDelay: Duration { .seconds(1) }
 }
 
+extension [AgentView] {
+    /// Without the former leaders of a cluster. One that had diverged may have been on a later timeline than its successor.
+    fileprivate func currentSources(of gauge: ReplicationView.Gauge) -> [ReplicationView] {
+        let latestStart: Instant = compactMap { $0.replication.sourcesSince[gauge] }.max() ?? .boot
+        return filter { agent in
+            agent.hello?.databases.contains { $0.member?.isManaged == true } != true
+                || agent.replication.sourcesSince[gauge] == latestStart
+                || agent.replication.sources[gauge]?.newest?.at ?? .never >= latestStart
+        }.map(\.replication)
+    }
+}
+
 extension [ReplicationView] {
     /// Whether every agent with WAL samples of that timeline had reported one by then.
     fileprivate func wereHeard(by moment: Instant, _ gauge: ReplicationView.Gauge, on timeline: Int?) -> Bool {
@@ -234,6 +249,7 @@ extension Monitoring {
             from: state.assignment.region,
             in: target,
             agents: agents.all(in: [state.assignment.region, target]),
+            besides: bystanders(in: target, state.plan),
             silence: state.plan.detection.silenceAfter,
             mayWriteFor: mayWriteFor,
             writesEnded: writesEnded(of: state.plan.application),
@@ -250,6 +266,7 @@ extension Monitoring {
         return state.plan.gauges(of: .replicationLag).flatMap { check in
             let gauge = ReplicationView.Gauge(application: state.plan.application, check: check.id)
             let primaries = heard.compactMap { agent in agent.replication.primaries[gauge].map { (agent, $0) } }
+                .filter { !isFormerLeader($0.0, of: check.database, state.plan) }
             let inCharge = primaries.first { $0.0.region == state.assignment.region && !$0.1.isFenced }
             guard let active = inCharge?.1 else { return [DivergenceView]() }
             let database = check.with["database"]?.scalarText

@@ -1,4 +1,5 @@
 import Domain
+import OperatorAPI
 
 // The findings and notes in agents' reports, and those that follow from comparing the reports of two regions.
 extension Monitoring {
@@ -6,7 +7,7 @@ extension Monitoring {
     /// primary's findings are those that a failover must name.
     func findings(ofMoveTo target: RegionID, _ state: ApplicationState) -> [RecoveryFinding] {
         let reported: [RecoveryFinding] = [state.assignment.region, target].flatMap { region in
-            reportedFindings(in: region, state) { !$0.isAboutBackups }
+            reportedFindings(in: region, state) { !$0.isAboutBackups } + unguardedMembers(in: region, state.plan)
         }
         return (reported + archivingStops(of: state, movingTo: target)).unique.bounded
     }
@@ -50,7 +51,11 @@ extension Monitoring {
         _ state: ApplicationState,
         where counts: (CheckDefinition) -> Bool
     ) -> [RecoveryFinding] {
-        agents.all(in: region) { $0.isExpected(at: now.instant) }
+        // A working member may lead tomorrow, so its findings count.
+        let lost: [MemberView] = memberViews(in: region, state.plan).filter { !$0.isWorking }
+        let ignored: Bystanders = lost.isEmpty ? Bystanders() : bystanders(in: region, state.plan)
+        return agents.all(in: region) { $0.isExpected(at: now.instant) }
+            .filter { agent in !ignored.contains(agent.id) || !lost.contains { $0.agent == agent.id } }
             .flatMap { $0.reports(on: state.plan.application, subject: region) }
             .filter { $0.latest.findings != nil && state.plan.check($0.check).map(counts) == true }
             .flatMap { $0.latest.findings ?? [] }

@@ -86,6 +86,7 @@ package struct RegionJudge: Sendable {
                 (subject.fencedPrimary, subject.isOnPromises) = (
                     evidenceSummary.fencedPrimary, evidenceSummary.isOnPromises
                 )
+                subject.localRepair = evidenceSummary.localRepair
             }
             // Failures that a move caused in the region that it left count as a standby's faults.
             if !subject.isActive { allowance = LingeringAllowance() }
@@ -109,7 +110,7 @@ package struct RegionJudge: Sendable {
         [
             suspected(by: detection)?.at, problem.since.map { $0 + detection.recover },
             assessment?.since.map { $0 + detection.confirm }, standingSince.map { $0 + detection.confirm },
-            allowance.endsAt, reconnection.endsAt,
+            allowance.endsAt, reconnection.endsAt, evidenceSummary?.localRepair?.endsAt,
         ].compactMap { $0 }
     }
 
@@ -191,6 +192,10 @@ package struct RegionJudge: Sendable {
         if let fenced = subject.fencedPrimary, row.verdict != .failed, row != .unreachable {
             (row, start) = (.fencedFailed, fenced.failsAt(by: subject.plan.detection))
             evidence.append(.fenced(fenced.agents))
+        }
+        if let repair = subject.localRepair, row.verdict == .failed || row.verdict == .unreachable {
+            (row, start) = (.serverDown, max(start ?? now, repair.since))
+            evidence.append(.repairing(repair.database, until: repair.endsAt))
         }
         return Assessment(
             verdict: row.verdict,
@@ -285,7 +290,7 @@ enum VerdictRow {
     case fencedFailed
     /// A supervised primary could not be restarted.
     case serverLost
-    /// The application is seen down while its supervised primary recovers, or is shut down.
+    /// The application is seen down while its supervised primary recovers or is shut down, or another member takes over.
     case serverDown
 
     init(_ agents: Agents, _ vantage: Vantage) {
@@ -353,6 +358,7 @@ package struct EvidenceSummary: Hashable, Sendable {
     private(set) var detection: Detection
     private var agents: [AgentSummary]
     var fencedPrimary: FencedPrimary?
+    var localRepair: LocalRepair?
     var isOnPromises: Bool = false
 
     /// The changeable part of one agent's evidence.

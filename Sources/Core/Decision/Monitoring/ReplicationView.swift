@@ -222,7 +222,9 @@ extension Monitoring {
                 && $0.isHeard(within: state.plan.detection.silenceAfter, at: now)
         }
         return agents.flatMap { agent in
-            agent.reports(on: state.plan.application, subject: agent.region).compactMap { report in
+            let ignored: Bystanders = bystanders(in: agent.region, state.plan)
+            let reports: [CheckReport] = agent.reports(on: state.plan.application, subject: agent.region)
+            return reports.filter { !ignored.contains(agent.id, for: $0.check) }.compactMap { report in
                 agent.stoppedSince[AgentView.SeenCheck(report)].map { since in
                     let cause = "agent \(agent.id): \(report.latest.warningText ?? report.latest.summary)"
                     return StoppedStandby(region: agent.region, check: report.check, since: since, cause: cause)

@@ -53,15 +53,17 @@ struct ReconnectionGrace: Sendable {
         return row
     }
 
-    private static let duration: Duration = .seconds(30)
+    static let duration: Duration = .seconds(30)
 }
 
 extension Monitoring {
-    /// Whether the verdict on the active region is left over from an earlier outage, while its supervised primary explains the present
-    /// one, or its agent has not had the time to say so.
+    /// Whether the verdict on the active region is left over from an earlier outage, while its supervised primary or a local repair
+    /// explains the present one, or its agent has not had the time to say so.
     func isOutdatedBySupervision(_ verdict: Verdict, _ state: ApplicationState) -> Bool {
         let pair = JudgedPair(application: state.plan.application, region: state.assignment.region)
-        guard verdict == .failed || verdict == .unreachable, state.plan.checks.contains(where: \.supervisesServer),
+        guard verdict == .failed || verdict == .unreachable else { return false }
+        if verdicts.repairs[state.plan.application]?.repair != nil { return true }
+        guard state.plan.checks.contains(where: \.supervisesServer),
             let judge = verdicts.judges[pair], let assessment = judge.assessment, assessment.serverFault != .lost
         else { return false }
         if assessment.verdict == .degraded, assessment.serverFault != nil { return true }

@@ -11,6 +11,7 @@ struct Verdicts: Sendable {
     /// The active regions whose fences are closed, and when a proposal last explained that.
     var fenced: [ApplicationID: FencedPrimary] = [:]
     var lastMoving: [ApplicationID: Instant] = [:]
+    var repairs: [ApplicationID: RepairWatch] = [:]
     /// When regions were last judged, whether or not the evidence had changed.
     private(set) var judgedAt = Instant.boot
     private(set) var stall = LastStall()
@@ -36,6 +37,7 @@ struct Verdicts: Sendable {
 
     mutating func forget(_ application: ApplicationID) {
         (faults[application], fenced[application], lastMoving[application]) = (nil, nil, nil)
+        repairs[application] = nil
         for pair in judges.keys where pair.application == application {
             (judges[pair], splits[pair], outvoted[pair]) = (nil, nil, nil)
         }
@@ -77,6 +79,7 @@ extension Monitoring {
             known[witnesses] = agents
             var evidenceSummary = EvidenceSummary(of: state, in: cluster, agents: agents, at: now.instant)
             evidenceSummary.fencedPrimary = reviewFencedPrimary(of: state)
+            evidenceSummary.localRepair = reviewLocalRepair(of: state)
             evidenceSummary.isOnPromises = isOnPromises(state)
             for region in state.plan.regions { judge(region.id, for: state, by: agents, evidenceSummary) }
             noteFaults(of: state)

@@ -195,8 +195,9 @@ extension Recovery {
         let hosts: [AgentID] = monitoring.agents.all(in: region) {
             !$0.isDrained && $0.isExpected(at: now.instant) && $0.hello?.hooks.contains(.unfence, for: database) == true
         }.map(\.id)
+        let ignored: Set<AgentID> = monitoring.bystanders(of: check.database, in: region, state.plan)
         return monitoring.results(about: region, of: state.plan) { $0.id == check.id }
-            .filter { hosts.isEmpty || hosts.contains($0.agent) }
+            .filter { (hosts.isEmpty || hosts.contains($0.agent)) && !ignored.contains($0.agent) }
             .filter { $0.beganAt >= since && $0.report.latest.figure(figure) != nil }
             .max { $0.beganAt < $1.beganAt }?.report.latest
     }

@@ -24,7 +24,9 @@ extension Recovery {
     func downtimeBudget(for cause: FailoverCause, from source: RegionID, _ plan: Plan) -> Duration? {
         guard cause.isPlanned, !settings.isStandalone, !isPlanted(.downtimeIsUnlimited),
             let scenario = plan.movingScenario(for: cause),
-            scenario.promotedDatabases.allSatisfy({ monitoring.isSelfHosted($0, in: source) })
+            scenario.promotedDatabases.allSatisfy({
+                monitoring.isSelfHosted($0, in: source) || monitoring.isManaged(DatabaseName($0), in: source, plan)
+            })
         else { return nil }
         return plan.downtimeBudget(of: scenario)
     }
@@ -155,6 +157,12 @@ extension Recovery {
             guard progress.agent != nil || progress.attempt > 1, !isPlanted(.silentTargetsAreRolledBack) else {
                 return .notPromoted
             }
+            // A replica stays a standby when its leader is promoted, and an earlier attempt may have had another leader.
+            let database = DatabaseName(progress.step.action.with["database"]?.scalarText ?? "")
+            let own: DatabaseMember? = progress.agent.flatMap {
+                monitoring.agents[$0]?.hosted(database, of: state.plan.application)?.member
+            }
+            if own?.isManaged == true, own?.role != .leader || progress.attempt > 1 { return .unknown }
             let fresh: [Observation] = results.filter { $0.agent == progress.agent && $0.beganAt >= since }.map(
                 \.report.latest
             )

@@ -111,6 +111,7 @@ extension Recovery {
     }
 
     mutating func watchHooks() {
+        handOverPromotions()
         for (key, inspection) in hooks.inspections.sorted(by: { $0.key < $1.key })
         where inspection.deadline <= now.instant {
             let isConnected = monitoring.agents[inspection.agent]?.isConnected == true
@@ -118,6 +119,39 @@ extension Recovery {
             let reason = "agent \(inspection.agent), which received the hook, \(silence): only it knows the outcome"
             finish(key, .unreachable(reason: reason))
         }
+    }
+
+    /// Any member of a managed cluster can finish its promotion, and repeating that is safe. So an agent that is lost
+    /// during one leaves no step in doubt.
+    private mutating func handOverPromotions() {
+        let open: [HookKey: AgentID] = hooks.performing.mapValues(\.agent)
+            .merging(hooks.inspections.mapValues(\.agent)) { $1 }
+        for (key, agent) in open.sorted(by: { $0.key < $1.key }) {
+            guard let move = cluster.executions[key.execution]?.state,
+                let plan = cluster.applications[move.header.application]?.plan,
+                let database = move.progress(of: key.step)?.step.action.promotedDatabase
+            else { continue }
+            let members: [ObservedMember] = monitoring.members(of: database, in: move.header.target, plan)
+            let gracePeriod: Duration = plan.detection.silenceAfter + plan.detection.confirm
+            guard let own = members.first(where: { $0.agent.id == agent && $0.member.isManaged }), !own.isHeard,
+                members.contains(where: \.isHeard)
+            else { continue }
+            guard own.agent.isMissing(after: gracePeriod, at: now.instant) else {
+                scheduleReview()
+                continue
+            }
+            hooks.forget(key)
+            end(key, .throttled(reason: "agent \(agent) is lost, so another member goes on", retryAfter: .zero))
+        }
+    }
+
+    /// What the gates have seen of the standby that a move promotes, if that is one of several members.
+    private func memberParameters(for request: StepRequest) -> [String: String] {
+        guard let database = request.action.promotedDatabase, let state = cluster.applications[request.application],
+            let move = cluster.executions[request.key.execution]?.state.header,
+            let log = monitoring.judgedLog(of: database, for: move, state), let timeline = log.timeline
+        else { return [:] }
+        return [DatabaseMember.judgedPosition: log.position.description, DatabaseMember.judgedTimeline: "\(timeline)"]
     }
 
     private mutating func finish(_ key: HookKey, _ inspection: Execution.Inspection) {
@@ -146,7 +180,8 @@ extension Recovery {
             hook: hook,
             parameters: request.hookEnvironment(
                 startedAt: cluster.executions[request.key.execution]?.state.startedAt
-            ).merging(gates.promotionLimit(of: request)?.hookParameters ?? findingParameters(for: request)) { $1 },
+            ).merging(gates.promotionLimit(of: request)?.hookParameters ?? findingParameters(for: request)) { $1 }
+                .merging(memberParameters(for: request)) { $1 },
             timeout: request.timeout,
             ledger: request.ledger
         )
@@ -166,6 +201,12 @@ extension Recovery {
         }
         if header.preparing?.isPlanned == true { parameters[BackupAction.preparesMove] = "true" }
         return parameters
+    }
+}
+
+extension Action {
+    fileprivate var promotedDatabase: DatabaseName? {
+        databaseAction == .promote ? with["database"]?.scalarText.map { DatabaseName($0) } : nil
     }
 }
 

@@ -55,7 +55,7 @@ extension Recovery {
     private func notes(about state: ApplicationState, movingTo target: RegionID?) -> [String] {
         let skew: [String] = state.plan.isSingleSite ? [] : gates.skewObstacles(state).map(\.view.summary)
         let protection: [String] =
-            monitoring.checkNotes(of: state)
+            monitoring.checkNotes(of: state) + monitoring.memberNotes(of: state.plan)
             + monitoring.backupLapses(of: state, movingTo: target) + gates.hookWarnings(of: state)
             + monitoring.supervisionNotes(of: state, movingTo: target) + catchUpNotes(of: state)
             + gates.fenceWarnings(of: state) + monitoring.guaranteeNotes(of: state) + skew

@@ -122,12 +122,17 @@ extension CheckKind {
                 .optional("port", .number(1...65_535), "the port"),
                 .optional("address", .host, "host and port in one, for example {{region.endpoints.database}}"),
                 .optional(
+                    "any_of",
+                    .text,
+                    "several such addresses, separated by commas, of which one must pass; for example a database's members"
+                ),
+                .optional(
                     "allow_refused",
                     .flag,
                     "true: a refused connection passes too, because it shows that the host can be reached"
                 ),
             ],
-            alternatives: [["host", "port"], ["address"]]
+            alternatives: [["host", "port"], ["address"], ["any_of"]]
         ),
         endpoint: { parameters in
             if let address = parameters["address"]?.scalarText.flatMap({ HostAndPort($0) }) {

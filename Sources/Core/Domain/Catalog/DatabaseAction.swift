@@ -76,7 +76,7 @@ extension DatabaseAction {
                 "Blocks writes to a \(product) server, even after a restart. RDS and Aurora need a fence of `kind: postgres`.",
                 .optional("stop", .flag, "true: leave a self-hosted server stopped"),
                 timeout: .seconds(60),
-                requirement: "with its server",
+                requirement: "with its server or patroni",
                 summary: { "Ends all writes to the database \($0.database)." }
             )
         case .unfence:
@@ -91,7 +91,7 @@ extension DatabaseAction {
             entry(
                 "Turns a former \(product) primary into a standby of the new primary.",
                 timeout: .seconds(24 * 3600),
-                requirement: "with its server and source_dsn_file, or its rds.source",
+                requirement: "with its server and source_dsn_file, its patroni, or its rds.source",
                 summary: { "Makes the database \($0.database) a standby of the new primary." }
             )
         case .follow:

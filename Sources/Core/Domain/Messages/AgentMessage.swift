@@ -256,6 +256,8 @@ package struct DatabaseDescription: Hashable, Codable, Sendable {
     package var startCommand: String?
     /// What its clients do; `nil` unless it is a primary that the agent has sampled.
     package var clients: ClientActivity?
+    /// `nil` unless its server runs on the agent's host.
+    package var member: DatabaseMember?
 
     package init(
         name: DatabaseName,

@@ -186,6 +186,15 @@ package enum PlantedBug: String, CaseIterable, Sendable {
     case promisesOutlastAttestations
     /// A new guarantor may attest while a guardian still uses the set without it.
     case newGuarantorsAttestAtOnce
+
+    // MARK: 3.21, members
+
+    /// A stopped replica of the target holds a failover.
+    case worstMemberDecides
+    /// A region is given up while its cluster manager elects another member.
+    case localRepairIsNotAwaited
+    /// An election that never ends holds the failover for ever.
+    case localRepairNeverEnds
 }
 
 extension PlantedBug {

@@ -232,6 +232,8 @@ package struct RegionView: Hashable, Codable, Sendable {
     /// `true` if it can serve, but no check has a current result on the application there, so that its verdict is only
     /// about its agents; otherwise `nil`.
     package var isUnchecked: Bool?
+    /// The servers of its databases that have several, or a cluster manager; `nil` for none.
+    package var members: [MemberView]?
 
     package init(
         region: RegionID,

@@ -94,8 +94,10 @@ package actor FenceAudit {
             )
             var server = Server(name: name, probe: probe, splitBrain: splitBrain)
             if let layered = fence as? LayeredFence {
-                server.managed = database.server.map {
-                    ServerFence($0, named: name, asking: probe, following: layered.permission, in: directories)
+                server.managed = database.localServer.map {
+                    ServerFence($0, named: name, asking: probe, following: layered.permission, in: directories) {
+                        try? database.superuserLogin()
+                    }
                 }
                 server.unmanaged =
                     server.managed == nil ? UnmanagedServer(named: name, behind: layered, asking: probe) : nil
@@ -236,7 +238,7 @@ extension DatabaseDefinition {
         named name: DatabaseName,
         in environment: [String: String]
     ) -> Bool {
-        if let server { return server.application == application }
+        if let owner = self.application { return owner == application }
         guard fence.kind == .nftables, !isManaged, let connection = connection(named: name, in: environment) else {
             return false
         }
@@ -248,7 +250,11 @@ extension DatabaseDefinition {
     package func isPromoted(behind fence: FenceDefinition, named name: DatabaseName, in environment: [String: String])
         -> Bool
     {
-        fence.kind == .nftables && server != nil && connection(named: name, in: environment)?.usesSocket == true
+        guard fence.kind == .nftables, application != nil, let connection = connection(named: name, in: environment)
+        else {
+            return false
+        }
+        return connection.usesSocket || fence.localPorts?.contains(connection.port) == true
     }
 
     /// `nil` if it cannot be read.

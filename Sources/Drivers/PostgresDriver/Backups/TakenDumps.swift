@@ -130,7 +130,7 @@ struct DumpSource: ResticSource {
         guard formats.count == 2 else { throw PortError(.unavailable, "psql did not print the encoding of \(origin)") }
         var facts: [String: String] = ["database": definition.queried, "lc_monetary": formats[1]]
         facts["pg_dump"] = await OwnerPrograms(user: definition.owner).version(in: definition.programsPath)?.description
-        let hasRoles: Bool = try backups.production() != nil
+        let hasRoles: Bool = try backups.production() != nil || backups.replaced?.definition.patroni != nil
         return ResticContent { [facts] (writer, _) async throws(PortError) in
             let fingerprints: Fingerprints? = try await PostgresEngine(at: login.place).archive(login.connection) {
                 program async throws(PortError) in
@@ -184,6 +184,12 @@ struct DumpSource: ResticSource {
             // This proves that the socket leads to the configured server.
             try await session.run("")
             return (try session.owner.place(named: key).using(definition), session.connection(to: database))
+        }
+        if let patroni = replaced.definition.patroni, let login = try replaced.definition.superuserLogin() {
+            let owner = OwnerPrograms(user: patroni.owner, variables: login.environment)
+            return (
+                try owner.place(named: key).using(definition), login.using(database: database).asAgent.withoutPassword
+            )
         }
         let text: String = try replaced.place()
         do throws(PostgresFailure) {

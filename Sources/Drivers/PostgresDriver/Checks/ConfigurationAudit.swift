@@ -37,7 +37,7 @@ final class ConfigurationAudit: Sendable {
 
     /// Starts an audit if there is no current result, and waits for it for a while. A standalone run has no other.
     func catchUp(within limit: Duration) async {
-        guard database.definition.server != nil, state.withLock({ $0.failure != nil }) else { return }
+        guard database.definition.application != nil, state.withLock({ $0.failure != nil }) else { return }
         if begin() { Task { await run() } }
         let deadline: Instant = clock.instant + limit
         while state.withLock({ $0.isRunning }), clock.instant < deadline,
@@ -47,7 +47,7 @@ final class ConfigurationAudit: Sendable {
 
     /// The observation with the findings.
     func annotate(_ observation: Observation, in region: RegionID) -> Observation {
-        guard database.definition.server != nil, !observation.figures.isEmpty else { return observation }
+        guard database.definition.application != nil, !observation.figures.isEmpty else { return observation }
         let known: State = state.withLock { $0 }
         var (result, found): (Observation, [RecoveryFinding]) = (observation, known.findings)
         let prefix: String = "database \(database.name) in \(region) "
@@ -72,7 +72,7 @@ final class ConfigurationAudit: Sendable {
 
     private func run() async {
         defer { state.withLock { $0.isRunning = false } }
-        guard let server = database.definition.server, let place = try? database.place() else { return }
+        guard let server = database.definition.localServer, let place = try? database.place() else { return }
         let defect: String? = await programs.defect(of: server)
         state.withLock { $0.programDefect = defect }
         do {
@@ -103,7 +103,8 @@ final class ConfigurationAudit: Sendable {
             found += try comparison.findings(at: place, configuration, comparesFiles: mayReadFiles)
         } else {
             comparison.forgetSettings()
-            found += try unknownReplicas(among: configuration.replicas())
+            // Patroni points its replicas at their leader.
+            if database.definition.patroni == nil { found += try unknownReplicas(among: configuration.replicas()) }
         }
         return found + scanDatabases(of: server, at: place, isStandby: isStandby)
     }

@@ -13,6 +13,9 @@ package struct PostgresChecks: Sendable {
     /// A managed service archives WAL by itself, and promotes with its own privileges.
     private var isManaged: Bool { database.definition.isManaged }
 
+    /// Patroni promotes, and sets the slots and synchronous standbys, by itself.
+    private var hasClusterManager: Bool { database.definition.patroni != nil }
+
     package init(_ database: ConfiguredDatabase) {
         self.database = database
         sampler = ReplicationSampler(database)
@@ -53,7 +56,7 @@ package struct PostgresChecks: Sendable {
                     system: standby.system,
                     directory: self.sampler.localDirectory(standby.directory)
                 )
-                if standby.needsStandby, !self.isManaged {
+                if standby.needsStandby, !self.isManaged, !self.hasClusterManager {
                     observation.findings = [self.synchronousFinding(in: check.subject)]
                 }
                 return self.adding(standby.archive, to: observation)
@@ -143,8 +146,8 @@ package struct PostgresChecks: Sendable {
         let isOld: Bool = check.isExceeded("warn_above", by: lag.behind)
         let problems =
             [standby.blocker, stop?.cause ?? standby.sourceProblem].compactMap { $0 }
-            + standby.slots.compactMap(\.standbyProblem)
-            + (standby.mayBePromoted || isManaged
+            + (hasClusterManager ? [] : standby.slots.compactMap(\.standbyProblem))
+            + (standby.mayBePromoted || isManaged || hasClusterManager
                 ? [] : ["postgres.promote would fail: \(ReplicationState.Standby.missingRight)"])
         let warning = isOld || standby.receiver == nil || !problems.isEmpty ? "warning: " : ""
         return Observation(
@@ -161,6 +164,11 @@ package struct PostgresChecks: Sendable {
         var description = DatabaseDescription(name: database.name, application: application)
         let seen = await database.probe { place throws(PostgresFailure) in
             try ServerState(trying: place, writes: true, within: Self.maxWriteTime)
+        }
+        if sampler.isOnThisHost, !isManaged {
+            // A server without a free connection is alive.
+            let isUp: Bool = if case .failure(let failure) = seen { failure.hasNoConnectionLeft } else { true }
+            description.member = DatabaseMember(role: .undeclared, isUp: isUp)
         }
         switch seen {
         case .success(let state):

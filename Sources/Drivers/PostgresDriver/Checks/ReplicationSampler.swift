@@ -19,7 +19,7 @@ final class ReplicationSampler: Sendable {
     /// Finds out why a standby receives nothing from its source. That may take longer than a check can wait.
     func diagnoseStream() async {
         // From another host, the route to the source and the source's login rules are different.
-        guard database.definition.server != nil || isLocal == true else { return }
+        guard isOnThisHost else { return }
         let found = await database.probe { place throws(PostgresFailure) in
             StoppedStream(at: place, within: .seconds(3))
         }
@@ -82,7 +82,11 @@ final class ReplicationSampler: Sendable {
 
     /// The server's data directory on this host, given the one that it reports.
     func localDirectory(_ reported: String?) -> String? {
-        database.definition.server?.data.path ?? (isLocal == true ? reported : nil)
+        database.definition.server?.data.path ?? (isOnThisHost ? reported : nil)
+    }
+
+    var isOnThisHost: Bool {
+        database.definition.server != nil || database.definition.patroni != nil || isLocal == true
     }
 
     /// Whether its connection string leads to this host; `nil` if it has none.

@@ -108,6 +108,14 @@ final class SourceComparison: Sendable {
     /// login is tried.
     private func source(sending sender: (host: String, port: Int?), to place: String) throws(PostgresFailure) -> String
     {
+        // Each Patroni member follows a leader, which is compared with its own source in turn.
+        if let login = try? database.definition.patroni.map(PatroniSettings.init)?.login(
+            .rewind,
+            at: sender.host,
+            port: 5432
+        ) {
+            return login.leading(to: sender.host, port: sender.port).text
+        }
         guard let servers = database.source else {
             return try ConnectionString(place).leading(to: sender.host, port: sender.port).text
         }

@@ -23,7 +23,8 @@ struct HostedServer: SwitchDestination {
 
     /// A session in another database: the replaced one may be lost, and cannot be renamed from within.
     func session() async throws(PortError) -> SuperuserSession {
-        let text: String = try configured.place()
+        let text: String =
+            if let login = try configured.definition.superuserLogin() { login.text } else { try configured.place() }
         let login: ConnectionString = try await rejecting(key) { try ConnectionString(text) }
         let accepted: [ConnectionString] = ([database] + Self.maintenanceDatabases).map { login.using(database: $0) }
         guard accepted.contains(login) || !login.withoutSecrets.contains("dbname=") else {
@@ -121,7 +122,11 @@ struct HostedServer: SwitchDestination {
     // MARK: Preflight
 
     var refusalOfBaseBackup: PortError {
-        PortError(.rejected, "a base backup needs \(key).server, to stop and start it: add that, or restore a dump")
+        let reason: String =
+            configured.definition.patroni == nil
+            ? "a base backup needs \(key).server, to stop and start it: add that, or restore a dump"
+            : "Patroni would undo the switch to a base backup: restore a dump, or bootstrap a new cluster from it"
+        return PortError(.rejected, reason)
     }
 
     /// It changes nothing.

@@ -87,17 +87,7 @@ package struct DatabaseRejoin {
         guard operation.isManual || answer != nil, try !files.unfinished().isEmpty else { return }
         let lock = try await files.lock()
         defer { lock.release() }
-        for kept in try files.unfinished() {
-            context.output("kept", kept.place)
-            do throws(PortError) { try await KeptRows(kept: kept, files: files).write() } catch {
-                throw PortError(
-                    error.code,
-                    "it follows the source, and the old data are intact in \(kept.place), but their rows could not be written: "
-                        + "\(error.message); to try again, run this again"
-                )
-            }
-            for line in files.reading(of: kept) { context.print(line) }
-        }
+        try await files.exportKeptRows()
     }
 
     private func refusal(toReplace diverged: DivergedTransactions) -> RejoinRefusal? {

@@ -7,7 +7,7 @@ import Host
 import PostgreSQL
 
 extension ServerDefinition {
-    /// What a ``ServerFence`` needs of a server that agent.yaml does not describe, such as one under Patroni. It blocks.
+    /// What a ``ServerFence`` needs of a server that agent.yaml does not describe. It blocks.
     ///
     /// `nil` unless the probe's session is a process of this host, outside any container.
     package init?(running probe: ActivityProbe, for application: ApplicationID) {

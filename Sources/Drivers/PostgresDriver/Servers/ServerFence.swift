@@ -17,6 +17,8 @@ package actor ServerFence {
     private let files: ServerFiles
     private let probe: ActivityProbe
     private let permission: PermissionFile
+    /// The superuser's login, where the Unix socket need not admit the server's owner without a password.
+    private let superuser: @Sendable () -> ConnectionString?
     /// Where the permission file can be: in memory, or in the data directory for a server that cannot see that.
     private let places: [PermissionFile.Place]
     private let clock = SystemTime()
@@ -48,8 +50,10 @@ package actor ServerFence {
         named name: DatabaseName,
         asking probe: ActivityProbe,
         following permission: PermissionFile,
-        in directories: AgentDirectories
+        in directories: AgentDirectories,
+        superuser: @escaping @Sendable () -> ConnectionString? = { nil }
     ) {
+        self.superuser = superuser
         (self.name, self.probe, self.permission) = (name, probe, permission)
         files = ServerFiles(server, within: Self.programTimeout)
         places = Self.places(of: files, in: directories)
@@ -211,7 +215,7 @@ package actor ServerFence {
 
     private func startWatchdog(_ survey: ServerSurvey) async {
         guard clock.instant >= watchdog.dueAt, let psql = try? await client(of: survey.database) else { return }
-        var programs: OwnerPrograms = files.programs
+        var programs: OwnerPrograms = self.programs
         // The statement goes on without psql.
         programs.limit = .seconds(1 + min(watchdog.failures, 4))
         let (end, line): (CommandEnd, String) = await programs.end(
@@ -241,7 +245,13 @@ package actor ServerFence {
 
     @discardableResult
     private func run(_ script: String, in database: String) async throws(PortError) -> [String] {
-        try await files.programs.lines(of: try await client(of: database), input: script)
+        try await programs.lines(of: try await client(of: database), input: script)
+    }
+
+    private var programs: OwnerPrograms {
+        var programs: OwnerPrograms = files.programs
+        programs.variables = superuser()?.environment ?? [:]
+        return programs
     }
 
     private func client(of database: String) async throws(PortError) -> [String] {
@@ -253,14 +263,20 @@ package actor ServerFence {
         // The owner of a database can change its settings.
         let options: String =
             "\(SuperuserSession.options) -c search_path=pg_catalog,pg_temp -c default_transaction_isolation=read\\ committed"
-        let place: [(String, String)] = [
-            ("port", lines[3]), ("host", lines[4].isEmpty ? "localhost" : lines[4]),
-            ("user", files.definition.owner), ("dbname", database), ("options", options),
-            ("application_name", "holdfast"), ("client_encoding", "UTF8"),
-        ]
+        func text(_ pairs: KeyValuePairs<String, String>) -> String {
+            pairs.map { "\($0.key)=\(ConnectionString.quoted($0.value))" }.joined(separator: " ")
+        }
+        let login: String =
+            superuser()?.withoutPassword
+            ?? text([
+                "port": lines[3], "host": lines[4].isEmpty ? "localhost" : lines[4], "user": files.definition.owner,
+            ])
+        let session: String = text([
+            "dbname": database, "options": options, "application_name": "holdfast", "client_encoding": "UTF8",
+        ])
         return [
             "env", "--chdir=/", files.program("psql"), "-XqAtw", "-v", "ON_ERROR_STOP=1", "-v", "VERBOSITY=terse",
-            "--dbname=" + place.map { "\($0)=\(ConnectionString.quoted($1))" }.joined(separator: " "),
+            "--dbname=\(login) \(session)",
         ]
     }
 

@@ -1,6 +1,7 @@
 import CDriverScripts
 import ConfigurationFile
 import Domain
+import Driver
 import Glibc
 import Host
 import Ports
@@ -65,6 +66,21 @@ extension ServerFiles {
     private static let leftOut = ["postgresql.auto.conf", "postmaster.pid", "standby.signal", "recovery.signal"]
 
     // MARK: Reading them
+
+    /// Writes the rows that only the old data have, where that is still to be done, and says how to read them.
+    func exportKeptRows() async throws(PortError) {
+        for kept in try unfinished() {
+            context.output("kept", kept.place)
+            do throws(PortError) { try await KeptRows(kept: kept, files: self).write() } catch {
+                throw PortError(
+                    error.code,
+                    "it follows the source, and the old data are intact in \(kept.place), but their rows could not be written: "
+                        + "\(error.message); to try again, run this again"
+                )
+            }
+            for line in reading(of: kept) { context.print(line) }
+        }
+    }
 
     /// Gives old data a configuration with which they can be read and nothing else: they cannot accept writes, be reached
     /// from elsewhere, replicate or archive.

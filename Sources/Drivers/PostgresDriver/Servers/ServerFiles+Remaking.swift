@@ -1,7 +1,10 @@
 import CDriverScripts
+import CLinux
 import Domain
 import Driver
 import FoundationEssentials
+import Glibc
+import Host
 import Ports
 import PostgreSQL
 
@@ -151,15 +154,7 @@ extension ServerFiles {
         replacing diverged: DivergedTransactions,
         confirm: () async throws(PortError) -> Void
     ) async throws(PortError) {
-        let copy = "\(aside)/copy"
-        try await programs.run(["rm", "-rf", copy])
-        let arguments = [
-            program("pg_basebackup"), "--pgdata=\(copy)", "--dbname=\(source.withoutPassword)", "--write-recovery-conf",
-            "--wal-method=stream", "--checkpoint=fast", "--progress", "--no-password",
-        ]
-        let places = try await free(tablespaces) + ownWAL()
-        try await programs.run(arguments + places, environment: source.environment, report: report)
-        try await restoreOwnFiles(to: copy)
+        let copy: String = try await stageCopy(from: source, tablespaces: tablespaces)
         // The server may have been started meanwhile.
         try await stop()
         try await confirm()
@@ -175,6 +170,41 @@ extension ServerFiles {
             try await programs.run(["rm", "-f", mark])
             try await forgetOwnFiles()
         }
+    }
+
+    /// - Returns: the copy, beside the data and with this host's own files.
+    func stageCopy(from source: ConnectionString, tablespaces: [String]) async throws(PortError) -> String {
+        let copy: String = "\(aside)/copy"
+        try await programs.run(["rm", "-rf", copy])
+        let arguments: [String] = [
+            program("pg_basebackup"), "--pgdata=\(copy)", "--dbname=\(source.withoutPassword)", "--write-recovery-conf",
+            "--wal-method=stream", "--checkpoint=fast", "--progress", "--no-password",
+        ]
+        let places: [String] = try await free(tablespaces) + ownWAL()
+        try await programs.run(arguments + places, environment: source.environment, report: report)
+        try await restoreOwnFiles(to: copy)
+        return copy
+    }
+
+    /// Puts a copy in the place of a server that another program may start at any time, and kills that server.
+    ///
+    /// - Returns: where the old data are.
+    func exchangeData(with copy: String) async throws(PortError) -> String {
+        let old: String = try freePlace("before")
+        try await context.mutate { () async throws(PortError) in
+            try await programs.run(["mv", "-T", copy, old])
+            // A server writes its control file by its absolute path, so it must not run again.
+            let suspended: [ProcessEntry] = ServerProcesses(data: data).living
+            for process in suspended { kill(process.pid, SIGSTOP) }
+            guard renameat2(AT_FDCWD, old, AT_FDCWD, data, holdfast_rename_exchange) == 0 else {
+                let reason: String = errorText(errno)
+                for process in suspended { kill(process.pid, SIGCONT) }
+                throw PortError(.rejected, "\(data) cannot be exchanged with its copy \(old): \(reason)")
+            }
+            try await ServerProcesses(data: old).kill(ServerProcesses(data: old).living)
+            try await forgetOwnFiles()
+        }
+        return old
     }
 
     /// Tablespaces get the same paths as at the source, unless something is there: that belongs to the old data.
@@ -256,6 +286,11 @@ extension ServerFiles {
         guard let sizes = try? source.sizes(within: Self.fileCountTimeout) else { return }
         let spaces = sizes.tablespaces.sorted { $0.key < $1.key }.map { ($0.value, $0.key) }
         try requireDiskSpace(for: [(sizes.data, data)] + spaces)
+    }
+
+    /// For a copy of this server beside it.
+    func requireDiskSpaceForCopy() async throws(PortError) {
+        try requireDiskSpace(for: [(try await size { _ in true }, data)])
     }
 
     private func requireDiskSpace(for needs: [(Int64, String)]) throws(PortError) {

@@ -73,15 +73,23 @@ extension ServerFiles {
     /// counts as different.
     func hasPast(of primary: ReplicationSource, on timeline: Int, _ control: ControlData) throws(PortError) -> Bool {
         guard let own = history(of: timeline), let fork = own.last else { return true }
+        do throws(PostgresFailure) { guard try primary.history().begins(as: own) else { return false } } catch {
+            throw PortError(.rejected, "the source: \(error.message)")
+        }
+        return try begins(timeline, at: fork, as: primary, control)
+    }
+
+    /// Two servers that were promoted at the same position differ in their first record, which contains the time. If
+    /// either no longer has it, they count as equal.
+    func begins(_ timeline: Int, at fork: LogPosition, as primary: ReplicationSource, _ control: ControlData)
+        throws(PortError) -> Bool
+    {
+        let segment: String = fork.segment(of: control.segmentBytes, on: timeline)
+        let offset: UInt64 = fork.bytes % control.segmentBytes
+        // The record's header contains its checksum. Pages have headers too, and one may come in between
+        // (PostgreSQL 15, `xlogrecord.h`, `xlog_internal.h`).
+        let head: Int = 24 + (offset == 0 ? 40 : (offset + 23) % 8192 < 24 ? 24 : 0)
         do throws(PostgresFailure) {
-            guard try primary.history().begins(as: own) else { return false }
-            // Two servers that were promoted at the same position differ in their first record, which contains the
-            // time.
-            let segment = fork.segment(of: control.segmentBytes, on: timeline)
-            let offset = fork.bytes % control.segmentBytes
-            // The record's header contains its checksum. Pages have headers too, and one may come in between
-            // (PostgreSQL 15, `xlogrecord.h`, `xlog_internal.h`).
-            let head = 24 + (offset == 0 ? 40 : (offset + 23) % 8192 < 24 ? 24 : 0)
             guard let first = read(head, of: segment, at: offset),
                 let others = try primary.log(in: segment, at: offset, bytes: head)
             else { return true }
@@ -105,6 +113,49 @@ extension ServerFiles {
 
     /// Adds the records from that position on to a summary; `nil` if the WAL from then is gone.
     func fold<Summary: WALSummary>(_ initial: Summary, from start: LogPosition, _ control: ControlData)
+        async throws(PortError) -> Summary?
+    {
+        let links: [String] = try earlierSegments(from: start, control)
+        guard !links.isEmpty else { return try await foldTimeline(initial, from: start, control) }
+        // `pg_waldump` reads the files of one timeline, so it gets links with such names.
+        let directory: String = try await programs.lines(of: ["mktemp", "-d"]).first ?? ""
+        do throws(PortError) {
+            try await programs.run(
+                ["sh", "-euc", Self.linking, "sh", "\(data)/pg_wal", directory],
+                input: links.joined()
+            )
+            let summary: Summary? = try await files(of: Kept(place: directory)).foldTimeline(
+                initial,
+                from: start,
+                control
+            )
+            try await programs.run(["rm", "-rf", directory])
+            return summary
+        } catch {
+            try? await programs.run(["rm", "-rf", directory])
+            throw error
+        }
+    }
+
+    private static let linking: String =
+        #"mkdir "$2/pg_wal"; while read -r file name; do ln -s "$1/$file" "$2/pg_wal/$name"; done"#
+
+    /// A line for each segment from that position on, with its file and its name on the current timeline; none if all
+    /// are on that one. The segment in which a timeline begins also has the WAL before that.
+    private func earlierSegments(from start: LogPosition, _ control: ControlData) throws(PortError) -> [String] {
+        let size: UInt64 = control.segmentBytes
+        let branches: [TimelineHistory.Branch] = history(of: control.timeline)?.branches(upTo: control.timeline) ?? []
+        guard let current = branches.last, start.bytes / size < current.start.bytes / size else { return [] }
+        return try walSegments(control).filter { segment in
+            segment.number >= start.bytes / size
+                && branches.last { $0.start.bytes / size <= segment.number }?.timeline == segment.timeline
+        }.map { segment in
+            let renamed = WALArchive.Segment(timeline: control.timeline, number: segment.number)
+            return "\(segment.name(segmentBytes: size)) \(renamed.name(segmentBytes: size))\n"
+        }
+    }
+
+    private func foldTimeline<Summary: WALSummary>(_ initial: Summary, from start: LogPosition, _ control: ControlData)
         async throws(PortError) -> Summary?
     {
         let summary: Mutex<Summary> = Mutex(initial)

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Sets up a PostgreSQL server, after bundle.sh. It never deletes data: only an empty server becomes a replica, and even
+# Sets up a PostgreSQL server, after bundle.sh and server.sh. It never deletes data: only an empty server becomes a replica, and even
 # its old directory is kept. Later commands search bundles for the lines of has_server and mark.
 : "${root?}" "${folder?}" "${part?}" "${application?}" "${version?}" "${name?}" "${port?}"
 : "${role?}" "${here?}" "${other?}" "${agent_hosts?}" "${agent_password?}" "${rejoin_password?}" "${has_server?}"
@@ -14,14 +14,6 @@ client() { as_postgres "$programs/psql" -XAtqw -v ON_ERROR_STOP=1 -p "$port" -d 
 sql() { client -h "$socket" -c "$1"; }
 as_rejoin() { (export PGHOST="$other" PGUSER=rejoin PGPASSWORD="$rejoin_password" PGCONNECT_TIMEOUT=10 && "$@"); }
 ask_other() { as_rejoin client -c "$1"; }
-
-addresses() {
-    for host; do
-        found=$(getent ahosts "$host" | cut -d ' ' -f 1 | sort -u)
-        [ -n "$found" ] || fail "$host has no address on this host: add it to DNS or /etc/hosts, then run this again"
-        echo "$found"
-    done
-}
 
 # Debian's layout, which the PostgreSQL project's packages for Debian and Ubuntu have too, or that of its RPM packages.
 find_server() {
@@ -253,11 +245,4 @@ set_up_server() {
         echo "PostgreSQL on $here is prepared"
         exit
     fi
-}
-
-# The agent closes the port until it has a lease. Where customers are served, it starts only if its --check passes.
-try_agent() {
-    if ! is_primary || systemctl is-active --quiet holdfast-agent; then return; fi
-    said=$(holdfast-agent --check 2>&1) || fail "$(echo "$said" | grep -v ^ok)
-the agent was not started, and the database serves as before: repair that, then run this again"
 }

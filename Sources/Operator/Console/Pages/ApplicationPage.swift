@@ -212,13 +212,14 @@ struct ApplicationPage {
             let down =
                 region.failingChecks.isEmpty
                 ? "" : "; down: \(region.failingChecks.map(\.rawValue).joined(separator: ", "))"
+            let members: HTML = region.memberList.map { #"<br><span class="soft">\#(HTML($0))</span>"# } ?? ""
             let role: HTML =
                 if isActive { "<b>active</b>" } else if region.role == .witness { "only watches" } else {
                     "\(each: moves(to: region))"
                 }
             return """
                 <tr><td>\(view.link(region.region, to: view.places.place(of: region.region, for: id)))</td>\
-                <td>\(mark.html()) \(HTML(region.judgement))\(text: down)</td><td>\(HTML(region.agentCount))</td>\
+                <td>\(mark.html()) \(HTML(region.judgement))\(text: down)\(members)</td><td>\(HTML(region.agentCount))</td>\
                 <td>\(HTML(region.leaseHolders(isActive: isActive)))</td><td>\(role)</td></tr>
                 """
         }

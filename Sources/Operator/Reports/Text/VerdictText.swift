@@ -44,6 +44,15 @@ extension RegionView {
         return StyledText("\(agentsHeard)/\(agentsExpected)", ink) + StyledText(drained, .warning)
     }
 
+    /// The servers of its databases, if those have several.
+    package var memberList: StyledText? {
+        guard let members else { return nil }
+        let hasSeveralDatabases: Bool = Set(members.map(\.database)).count > 1
+        return members.map {
+            StyledText((hasSeveralDatabases ? "\($0.database)/" : "") + $0.summary, $0.isWorking ? .plain : .warning)
+        }.joined(", ")
+    }
+
     /// The number of open and of fenced lease holders.
     package func leaseHolders(isActive: Bool) -> StyledText {
         let open = guardiansOpen == 0 ? [] : [StyledText("\(guardiansOpen) open", isActive ? .good : .bad)]

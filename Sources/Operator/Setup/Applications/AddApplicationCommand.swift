@@ -105,12 +105,27 @@ struct AddApplicationCommand: RunnableCommand {
         let rest: [RegionID] = others.filter { $0 != standby.region }
         let watching: RegionID? = rest.first { first?.region($0)?.role == .witness } ?? rest.first
         let interview = Interview(environment: environment, isAsking: false)
+        let witness: RegionHosts? = try (witness ?? watching?.rawValue).map { text throws(CommandFailure) in
+            try Self.hosts("--witness", text, among: agents, besides: [active, standby])
+        }
+        let prefix: String = application.filePrefix
+        let patroni: PatroniSetUp? = try await settings.findPatroni(
+            active,
+            standby,
+            witness,
+            prefix: prefix,
+            environment
+        )
+        if let member = patroni?.members.first(where: { member in
+            !agents.contains { $0.host == member.host.description }
+        }) {
+            let remedy: String = "add its host with holdfast add-host first"
+            throw CommandFailure(.refused, "Patroni's member on \(member.host) has no agent: \(remedy)")
+        }
         let placement = Placement(
-            active: active,
-            standby: standby,
-            witness: try (witness ?? watching?.rawValue).map { text throws(CommandFailure) in
-                try Self.hosts("--witness", text, among: agents, besides: [active, standby])
-            },
+            active: patroni?.active.region ?? active,
+            standby: patroni?.standby.region ?? standby,
+            witness: witness,
             fencing: try await settings.fencing(
                 interview,
                 default: (first?.fencing ?? edit.setUp.fencing) == .confirmed ? .confirmed : .lease
@@ -119,8 +134,9 @@ struct AddApplicationCommand: RunnableCommand {
         )
         return try await settings.outline(
             of: application,
-            prefix: application.filePrefix,
+            prefix: prefix,
             placement,
+            patroni,
             interview,
             defaultTimings: edit.setUp.timings
         )

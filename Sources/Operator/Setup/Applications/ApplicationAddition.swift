@@ -24,7 +24,7 @@ struct ApplicationAddition {
     private let cluster: Cluster
     private let remote: RemoteHosts
     private var edit: DirectoryEdit
-    /// The active region's first.
+    /// The primary's first, then the others of the active region.
     private var hosts: [Host] = []
     private var serverChanges: [String] = []
 
@@ -57,11 +57,17 @@ struct ApplicationAddition {
                 hosts.append(try await inspect(agent, in: region, replacing: leftovers))
             }
         }
+        hosts = hosts.filter(isPrimary) + hosts.filter { !isPrimary($0) }
         try await apply(plan.provisional, "preflight", dryRun: true)
         try await requireRunningInActive()
-        guard let primary = hosts.first(where: { $0.settings.server != nil }) else { return }
-        serverChanges = try await run(["preview_primary"], on: primary)
+        guard let primary = hosts.first(where: isPrimary) else { return }
+        serverChanges =
+            if let patroni = outline.patroni { patroni.changes } else {
+                try await run(["preview_primary"], on: primary)
+            }
     }
+
+    private func isPrimary(_ host: Host) -> Bool { host.agent.host == outline.primary?.description }
 
     /// With the regions swapped, the live application would be stopped and its files replaced.
     private func requireRunningInActive() async throws(CommandFailure) {
@@ -87,11 +93,7 @@ struct ApplicationAddition {
         in region: RegionHosts,
         replacing leftovers: ApplicationFootprint
     ) async throws(CommandFailure) -> Host {
-        let settings = try HostSettings(
-            outline,
-            in: region,
-            isFirst: agent.host == region.first.description
-        )
+        let settings = try HostSettings(outline, in: region, on: try HostAddress(agent.host))
         var document = try await AgentDocument(on: agent.host, remote)
         let hasFence: Bool = document.tree["fences"]?[outline.application.rawValue] != nil
         try leftovers.remove(from: &document)
@@ -107,10 +109,7 @@ struct ApplicationAddition {
             )
         }
         for entry in settings.entries { try document.add(entry) }
-        let server: [String] =
-            settings.server.map {
-                [HostScript.postgres.text] + $0.variables(in: region, of: outline, isPrimary: region == outline.active)
-            } ?? []
+        let server: [String] = settings.server.map { [$0.functions.text] + $0.variables } ?? []
         return Host(
             agent: agent,
             settings: settings,
@@ -138,8 +137,8 @@ struct ApplicationAddition {
             try await remote.run(Self.script(outline.controllerFiles, on: host), on: host)
         }
         for host in hosts where host.settings.server != nil {
-            report("setting up the PostgreSQL \(host.isServing ? "primary" : "standby") on \(host.agent.host)")
-            try await run((host.isServing ? ["part=prepare-postgres"] : []) + ["set_up_server"], on: host).forEach(
+            report("setting up the PostgreSQL \(isPrimary(host) ? "primary" : "standby") on \(host.agent.host)")
+            try await run((isPrimary(host) ? ["part=prepare-postgres"] : []) + ["set_up_server"], on: host).forEach(
                 report
             )
         }

@@ -29,7 +29,7 @@ struct ApplicationOptions: ParsableArguments {
 
     @Option(
         help: ArgumentHelp(
-            "The ports that accept writes, which are blocked in the standby. List PostgreSQL's first; by default 5432.",
+            "The ports that accept writes, which are blocked in the standby. List PostgreSQL's first; by default 5432, or with --patroni those of its servers and of the poolers and load balancers on their hosts.",
             valueName: "port,port"
         )
     )
@@ -43,9 +43,15 @@ struct ApplicationOptions: ParsableArguments {
     )
     var postgres: String?
 
+    @Flag(
+        help:
+            "Adopt a running Patroni cluster in the active region, and its standby cluster. It needs ssh to the hosts, with holdfast-agent installed; name at least one member in each region."
+    )
+    var patroni: Bool = false
+
     @Option(
         help: ArgumentHelp(
-            "The port and path of the application's health check; by default 80/. With Compose: the URL that drills request, or none; by default a published port that answers.",
+            "The port and path of the application's health check; by default 80/, or none with --patroni. With Compose: the URL that drills request, or none; by default a published port that answers.",
             valueName: "port/path"
         )
     )
@@ -136,22 +142,51 @@ extension ApplicationOptions {
         }
     }
 
+    /// `nil` without `--patroni`.
+    func findPatroni(
+        _ active: RegionHosts,
+        _ standby: RegionHosts,
+        _ witness: RegionHosts?,
+        prefix: String,
+        _ environment: CommandEnvironment
+    ) async throws(CommandFailure) -> PatroniSetUp? {
+        guard patroni else { return nil }
+        guard postgres == nil else { throw CommandFailure(.usage, "--patroni finds its servers: remove --postgres") }
+        let port: UInt16 = try writes.map(Self.ports)?.first ?? 5432
+        let remote = RemoteHosts(environment)
+        return try await PatroniSetUp(
+            active: active,
+            standby: standby,
+            witness: witness,
+            port: port,
+            prefix: prefix,
+            remote
+        )
+    }
+
     func outline(
         of application: ApplicationID,
         prefix: String,
         _ placement: Placement,
+        _ patroni: PatroniSetUp?,
         _ interview: Interview,
         defaultTimings: Timings? = nil
     ) async throws(CommandFailure) -> ApplicationOutline {
         let preset: Timings = try chosenTimings(for: placement) ?? defaultTimings ?? .standard
-        let writes = try await interview.answer(Questions.writes, given: writes, as: Self.ports)
-        let postgres = try await interview.answer(Questions.postgres, given: postgres) { text throws(CommandFailure) in
+        let writes: [UInt16] = try await writePorts(of: patroni, interview)
+        let postgres = try await interview.answer(Questions.postgres, given: patroni == nil ? postgres : "") {
+            text throws(CommandFailure) in
             try text.isEmpty ? nil : PostgresSetUp(text, port: writes[0], prefix: prefix)
         }
-        let page = try await interview.answer(Questions.web, given: web) { text throws(CommandFailure) in
-            try WebPage(text, closed: writes)
+        let page: WebPage? = try await interview.answer(Questions.web(isOptional: patroni != nil), given: web) {
+            text throws(CommandFailure) in
+            try patroni != nil && text.isEmpty ? nil : WebPage(text, closed: writes)
         }
-        let startup = try await startup(interview)
+        guard page != nil || !needsDatabase else {
+            throw CommandFailure(.usage, "--needs-database is about the application's page: name that with --web")
+        }
+        let startup =
+            page == nil && startTime == nil ? Startup(needsDatabase: false, time: nil) : try await startup(interview)
         let takeOver = try await interview.answer(Questions.takeOver, given: takeOver) {
             (text: String) throws(CommandFailure) -> [String] in
             guard !text.contains(where: { "'\"`$;|&<>".contains($0) }) else {
@@ -170,6 +205,7 @@ extension ApplicationOptions {
             isWatchOnly: watchOnly,
             writePorts: writes,
             postgres: postgres,
+            patroni: patroni,
             page: page,
             startup: startup,
             takeOver: takeOver,
@@ -178,6 +214,18 @@ extension ApplicationOptions {
             directories: watchOnly ? [] : try await directories(of: application, interview),
             jobs: try await interview.answers(Questions.jobs, given: job, as: Self.unit)
         )
+    }
+
+    private func writePorts(of patroni: PatroniSetUp?, _ interview: Interview) async throws(CommandFailure) -> [UInt16]
+    {
+        // A load balancer may serve the application's page as well.
+        let page: UInt16? = web.flatMap { try? WebPage($0, closed: []).port }
+        let found: [UInt16] = patroni?.writePorts.filter { $0 != page } ?? [5432]
+        let question: Interview.Question = Questions.writes(
+            defaultAnswer: found.map(String.init).joined(separator: ",")
+        )
+        let chosen: [UInt16] = try await interview.answer(question, given: writes, as: Self.ports)
+        return patroni.map { ([$0.active.port, $0.standby.port] + chosen).unique } ?? chosen
     }
 
     private func chosenTimings(for placement: Placement) throws(CommandFailure) -> Timings? {
@@ -347,20 +395,25 @@ private enum Questions {
             defaultAnswer: defaultAnswer
         )
     }
-    static let writes = Question(
-        option: "--writes",
-        text: "Port through which writes come, which is closed in the standby",
-        defaultAnswer: "5432"
-    )
+    static func writes(defaultAnswer: String) -> Question {
+        Question(
+            option: "--writes",
+            text: "Port through which writes come, which is closed in the standby",
+            defaultAnswer: defaultAnswer
+        )
+    }
     static let postgres = Question(
         option: "--postgres",
         text: "PostgreSQL on the first host of both regions, such as 15/main (none: another database, or none)"
     )
-    static let web = Question(
-        option: "--web",
-        text: "Web page that shows that a region is healthy (PORT/PATH)",
-        defaultAnswer: "80/"
-    )
+    static func web(isOptional: Bool) -> Question {
+        Question(
+            option: "--web",
+            text:
+                "Web page that shows that a region is healthy (PORT/PATH\(isOptional ? "; none: only the database counts" : ""))",
+            defaultAnswer: isOptional ? "" : "80/"
+        )
+    }
     static let needsDatabase = Question(
         option: "--needs-database",
         text: "Does the application need its database to start, or to serve that page? Most do (yes or no)",

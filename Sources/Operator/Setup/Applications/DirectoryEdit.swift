@@ -42,7 +42,7 @@ struct ApplicationFootprint {
     func remove(from document: inout AgentDocument) throws(CommandFailure) {
         let name: String = application.rawValue
         let servers: [Tree.Entry] = document.entries("databases").filter {
-            databases.contains($0.key) || $0.value["server"]?["application"]?.text == name
+            databases.contains($0.key) || $0.value.owningApplication == application
                 || $0.value["dsn_file"]?.text == application.filePrefix + PostgresSetUp.loginFile
         }
         // Only those of `holdfast init`. Their password stays, so that the existing backups can be read.
@@ -69,6 +69,13 @@ struct ApplicationFootprint {
         let words: [Substring] = document.text.split { $0.isWhitespace || "/\"',{}[]".contains($0) }
         return [PostgresSetUp.loginFile, PostgresSetUp.sourceLoginFile, PostgresSetUp.markName].map { prefix + $0 }
             .filter { !words.contains($0[...]) }
+    }
+}
+
+extension Tree {
+    /// Of an entry of `databases` on a server's own host.
+    var owningApplication: ApplicationID? {
+        (self["server"] ?? self["patroni"])?["application"]?.text.map { ApplicationID($0) }
     }
 }
 
@@ -102,7 +109,7 @@ struct DirectoryEdit {
 
     mutating func add(_ outline: ApplicationOutline) throws(CommandFailure) {
         for region in [outline.active, outline.standby] {
-            let shared = try HostSettings(outline, in: region, isFirst: false)
+            let shared = try HostSettings(outline, in: region, on: nil)
             for entry in shared.entries { try regions[region.region]?.add(entry) }
             newLogins[directory.loginFile(region.region, prefix: outline.prefix)] = shared.login
             for index in bundles.indices where region.hosts.map(\.description).contains(bundles[index].host) {
@@ -154,16 +161,14 @@ extension StoredBundle {
     }
 
     fileprivate mutating func add(_ outline: ApplicationOutline, in region: RegionHosts) throws(CommandFailure) {
-        let settings = try HostSettings(outline, in: region, isFirst: host == region.first.description)
+        let settings = try HostSettings(outline, in: region, on: try HostAddress(host), isPrepared: true)
         var document: AgentDocument = try document()
         for entry in settings.entries { try document.add(entry) }
         replace("agent.yaml", with: document.text)
         var commands: [String] = settings.requirements
         if let server = settings.server {
-            // A subshell with its own functions, because the bundle may have none, or those of an earlier release. The
-            // primary has been prepared by then, so a server that needs setting up is always a standby.
-            commands += ["added_server() (", "set -e\n" + HostScript.postgres.text]
-            commands += server.variables(in: region, of: outline, isPrimary: false)
+            // A subshell with its own functions, because the bundle may have none, or those of an earlier release.
+            commands += ["added_server() (", "set -e\n" + server.functions.text] + server.variables
             commands += ["set_up_server >&2", #"echo "$filling""#, ")", #"filling="$filling; $(added_server)""#]
         }
         let (begin, end): (String, String) = Self.marks(outline.application)
@@ -188,7 +193,7 @@ extension StoredBundle {
         let (begin, end): (String, String) = Self.marks(footprint.application)
         cut(from: begin, through: end)
         // The server of the first application has no such section.
-        if cut(from: "application=\(footprint.application) version=", through: " set_up_server") {
+        if cut(from: "application=\(footprint.application) ", through: " set_up_server") {
             for command in ["try_agent", "adopt_archiving"] { cut(from: command, through: command) }
             text.replace("\nhas_server=yes\n", with: "\n", maxReplacements: 1)
         }

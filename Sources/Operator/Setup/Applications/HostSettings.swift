@@ -8,34 +8,51 @@ struct HostSettings {
     private(set) var requirements: [String] = []
     /// The commands that write its files.
     private(set) var files: [String] = []
-    /// The PostgreSQL server on this host.
-    private(set) var server: PostgresSetUp?
+    /// For the PostgreSQL server on this host.
+    private(set) var server: ServerSteps?
     /// The connection string of a host that only monitors the server.
     private(set) var login: String?
 
-    /// `isFirst` is whether it is the region's host with the application and its database.
-    init(_ outline: ApplicationOutline, in region: RegionHosts, isFirst: Bool) throws(CommandFailure) {
+    /// `host` is `nil` for the hosts that are added to the region later. With `isPrepared`, the primary has its roles
+    /// already, so a server that needs setting up is always a standby.
+    init(_ outline: ApplicationOutline, in region: RegionHosts, on host: HostAddress?, isPrepared: Bool = false)
+        throws(CommandFailure)
+    {
         guard region != outline.placement.witness, !outline.isWatchOnly else { return }
         let name: String = outline.application.rawValue
-        server = isFirst ? outline.postgres : nil
-        let standbys: String = server.map { ", standbys: [\($0.placeholder("STANDBYS"))]" } ?? ""
-        entries = [AgentEntry("fences", name, " {ports: \(try JSONText.line(of: outline.writePorts))\(standbys)}")]
-        if let server {
-            entries.append(server.serving(outline.application, on: region.first))
-            files = server.logins(following: (region == outline.active ? outline.standby : outline.active).first)
+        var exemptions: String = ""
+        if let patroni = outline.patroni, let member = patroni.cluster(in: region).member(on: host) {
+            (server, exemptions) = (patroni.steps(on: member, in: region, outline.application), patroni.exemptions)
+            entries = [patroni.entry(of: member, in: region, outline.application)]
+        } else if let postgres = outline.postgres, host == region.first {
+            server = postgres.steps(in: region, of: outline, isPrimary: region == outline.active && !isPrepared)
+            exemptions = ", standbys: [\(postgres.placeholder("STANDBYS"))]"
+            entries = [postgres.serving(outline.application, on: region.first)]
+            files = postgres.logins(following: (region == outline.active ? outline.standby : outline.active).first)
         } else if let postgres = outline.postgres {
             let text: String = postgres.login(to: region.first.description)
-            entries.append(postgres.monitoring)
+            entries = [postgres.monitoring]
             (login, files) = (text, [HostBundle.put(outline.prefix + PostgresSetUp.loginFile, text)])
         }
-        guard isFirst else { return }
+        let ports: String = try JSONText.line(of: outline.writePorts)
+        entries.insert(AgentEntry("fences", name, " {ports: \(ports)\(exemptions)}"), at: 0)
+        if host == region.first { try addApplication(outline) }
+        if let backups = outline.backups, server != nil {
+            entries.append(backups.entry(in: region, of: outline))
+            files += backups.files
+        }
+        if host == region.first { try addHooks(outline) }
+    }
+
+    private mutating func addApplication(_ outline: ApplicationOutline) throws(CommandFailure) {
+        let name: String = outline.application.rawValue
         for directory in outline.directories { entries.append(try Self.entry(directory, outline)) }
         if !outline.directories.isEmpty { requirements = [HostScript.needRsync.inlined] }
         if !outline.jobs.isEmpty { entries.append(AgentEntry("jobs", name, " \(try JSONText.line(of: outline.jobs))")) }
-        if let backups = outline.backups {
-            entries += backups.entries(in: region, of: outline)
-            files += backups.files
-        }
+    }
+
+    private mutating func addHooks(_ outline: ApplicationOutline) throws(CommandFailure) {
+        if outline.backups != nil { entries += ClusterBackups.hooks(of: outline) }
         guard !outline.takeOver.isEmpty else { return }
         let command: String = try JSONText.line(of: outline.takeOver)
         entries.append(AgentEntry("hooks", outline.hook, " {command: \(command), timeout: 5m}"))

@@ -111,7 +111,7 @@ private struct ApplicationRemoval {
                 "databases"
             )
             footprint.databases.formUnion(
-                entries.filter { $0.value["server"]?["application"]?.text == application.rawValue }.map(\.key)
+                entries.filter { $0.value.owningApplication == application }.map(\.key)
             )
         }
         if hasPlan { try await findWhatOnlyItUses(among: status.applications.map(\.application)) }

@@ -183,7 +183,7 @@ extension InitCommand {
         ]
         let flags: KeyValuePairs<String, Bool> = [
             "aws": stack.aws != nil, "kubernetes": kubernetes.kubernetes, "watch-only": own.watchOnly,
-            "needs-database": own.needsDatabase,
+            "needs-database": own.needsDatabase, "patroni": own.patroni,
         ]
         return values.first(where: { $0.value != nil })?.key ?? flags.first(where: \.value)?.key
     }

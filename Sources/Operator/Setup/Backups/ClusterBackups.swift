@@ -8,7 +8,9 @@ struct ClusterBackups: Hashable, Sendable {
     let settings: BackupSettings
     /// The contents of ``passwordFile``.
     let password: String
-    private let server: PostgresSetUp
+    /// The server's name in the plan.
+    private let server: String
+    private let isUnderPatroni: Bool
     private let database: String
     /// One that both regions share, or that of the active region and then the standby's.
     private let repositories: [String]
@@ -27,8 +29,11 @@ struct ClusterBackups: Hashable, Sendable {
     /// `variables` are those of the operator's shell.
     init(_ command: InitCommand, _ cluster: ClusterOutline, variables: [String: String]) throws(CommandFailure) {
         let outline: ApplicationOutline = cluster.first
-        guard let server = outline.postgres else {
-            throw CommandFailure(.usage, "in a cluster, --repository backs up PostgreSQL: add --postgres 15/main")
+        guard let server = outline.database else {
+            throw CommandFailure(
+                .usage,
+                "in a cluster, --repository backs up PostgreSQL: add --postgres 15/main or --patroni"
+            )
         }
         let settings: BackupSettings = try BackupSettings(command.backups)
         let repositories: [String] = try Self.repositories(command.backups.repository, outline)
@@ -42,12 +47,21 @@ struct ClusterBackups: Hashable, Sendable {
         let credentials: String? = try BackupSettings.credentials(in: buckets == 0 ? [:] : variables)
         password = try Self.readPassword(from: command.backups.passwordFile)
         database = command.kubernetes.database ?? outline.application.rawValue
+        isUnderPatroni = outline.patroni != nil
+        if let found = outline.patroni?.active.leader.survey.databases, !found.contains(database) {
+            let names: String = found.joined(separator: ", ")
+            throw CommandFailure(
+                .usage,
+                "there is no database \(database) to back up (found: \(names)): name it with --database"
+            )
+        }
         // It would apply to both buckets. Without it, restic looks up the region of each.
         awsRegion = buckets == 1 ? BackupSettings.awsRegion(in: variables) : nil
         (self.server, self.settings, self.repositories, self.credentials) = (
             server, settings, repositories, credentials
         )
-        guard !command.backups.dumps else { return }
+        // Patroni would undo the switch to a restored base backup.
+        guard !command.backups.dumps, let server = outline.postgres else { return }
         do throws(ArchivingObstacle) {
             archiving = try ClusterArchiving(command, cluster, server, repositories, password: password, variables)
         } catch {
@@ -112,19 +126,20 @@ extension ClusterBackups {
         guard isPrimary else { return commands }
         let variables: [String] = environment.map { "\($0.key)=\($0.value)" }.sorted()
         commands.append(#"if [ "$part" = prepare-postgres ]; then"#)
-        commands += [HostScript.command(["need_database", database]), #"mkdir -p "$folder""#]
-        commands += files
+        if !isUnderPatroni { commands.append(HostScript.command(["need_database", database])) }
+        commands += [#"mkdir -p "$folder""#] + files
         for location in repositories {
             commands.append(HostScript.command(["create_repository", location] + variables))
         }
         return commands + ["fi"]
     }
 
-    /// Its entries in agent.yaml, with the hooks last.
-    func entries(in region: RegionHosts, of outline: ApplicationOutline) -> [AgentEntry] {
+    /// Its entry in agent.yaml on a server's host.
+    func entry(in region: RegionHosts, of outline: ApplicationOutline) -> AgentEntry {
         let locations: [String] = region == outline.active ? repositories : Array(repositories.reversed())
         let source: [String: String] = [
-            "replaces": server.database, "database": database, "programs": server.placeholder("PROGRAMS"),
+            "replaces": server, "database": database,
+            "programs": PostgresSetUp.placeholder("PROGRAMS", prefix: outline.prefix),
         ]
         var lines: [String] = ["restic: \(restic(locations[0]))", "restore: \(FlowYAML.mapping(source))", "take:"]
         lines += settings.take.map { "  \($0)" }
@@ -138,7 +153,12 @@ extension ClusterBackups {
             ]
             lines = others.map { "# if pgBackRest: \($0)" } + lines.map { "\($0) # if dumps" }
         }
-        var entries: [AgentEntry] = [AgentEntry("backups", Self.name, lines.map { "\n  \($0)" }.joined())]
+        return AgentEntry("backups", Self.name, lines.map { "\n  \($0)" }.joined())
+    }
+
+    /// For the application's host.
+    static func hooks(of outline: ApplicationOutline) -> [AgentEntry] {
+        var entries: [AgentEntry] = []
         for verb in ["stop", "start"] where !outline.jobs.isEmpty {
             let command: String = FlowYAML.list(["systemctl", verb] + outline.jobs)
             entries.append(
@@ -173,7 +193,7 @@ extension ClusterBackups {
         return "  backups: {uses: backup, with: {backup: \(Self.name)}\(pace)}   # pages, but never blocks a failover\n"
     }
 
-    /// The last scenarios of the plan, and its drill.
+    /// The last scenarios of the plan.
     func scenarios(of outline: ApplicationOutline) -> String {
         var lines: [String] = [
             "  # Restores the newest backup into a temporary server in the standby region.", "  restore-test:",
@@ -185,9 +205,10 @@ extension ClusterBackups {
             "    inputs:", #"      to: {description: "a time, a backup or latest"}"#, "    runbook:",
         ]
         lines += restoreSteps(of: outline)
-        lines += ["", "drills:", "  \(BackupOutline.drill): {scenario: restore-test, every: 7d}", ""]
-        return lines.joined(separator: "\n")
+        return lines.map { "\($0)\n" }.joined()
     }
+
+    var drill: String { "\(BackupOutline.drill): {scenario: restore-test, every: 7d}" }
 
     private func restoreSteps(of outline: ApplicationOutline) -> [String] {
         var lines: [String] = []
@@ -210,19 +231,21 @@ extension ClusterBackups {
         addHook("stop")
         add("switch", "backup.switch", with: "\(region), backup: \(Self.name)")
         addHook("start")
-        let page: String = FlowYAML.quoted("{{target.endpoints.web}}\(outline.page.path)")
-        add("verify", "http.verify", with: "url: \(page)", more: ["timeout: 10s", FirstPlan.startupRetry])
+        if let page = outline.page {
+            let url: String = FlowYAML.quoted("{{target.endpoints.web}}\(page.path)")
+            add("verify", "http.verify", with: "url: \(url)", more: ["timeout: 10s", FirstPlan.startupRetry])
+        }
         lines.append(
             "      # Rebuilds the standby if it no longer follows, as after the restore of a base backup."
         )
-        let parameter: String = "database: \(FlowYAML.quoted(server.database))"
+        let parameter: String = "database: \(FlowYAML.quoted(server))"
         return lines
             + Self.inStandby(
                 "rejoin",
                 "postgres.rejoin",
                 with: parameter,
                 of: outline,
-                more: ["needs: verify", "on_failure: continue"]
+                more: ["needs: \(last.joined())", "on_failure: continue"]
             )
     }
 
@@ -253,13 +276,14 @@ extension ClusterBackups {
     /// What a recovery needs after the loss of every host. The bundle has the storage's locations and key.
     static func filesToKeep(of outline: ApplicationOutline, in directory: ClusterDirectory) -> [String] {
         [
-            directory.backupPasswordFile, directory.bundleFile(outline.active.first),
+            directory.backupPasswordFile, directory.bundleFile(outline.primary ?? outline.active.first),
             directory.planFile(outline.application),
         ]
     }
 
     func hints(for outline: ApplicationOutline, in directory: ClusterDirectory) -> [StyledText] {
-        let hosts: String = "\(outline.active.first) and \(outline.standby.first)"
+        let hosts: String =
+            isUnderPatroni ? "Patroni's members" : "\(outline.active.first) and \(outline.standby.first)"
         var lines: [String] = [
             "Before these steps, install restic 0.14 or newer on \(hosts).",
             "The database \(database) is backed up once the plan is applied, and then every \(settings.every.text).",
@@ -281,6 +305,11 @@ extension ClusterBackups {
 
     func warnings(for outline: ApplicationOutline) -> [String] {
         var warnings: [String] = outline.directories.map { "\($0.path) is replicated, but not backed up" }
+        let others: [String] =
+            outline.patroni?.active.leader.survey.databases.filter { ![database, "postgres"].contains($0) } ?? []
+        if !others.isEmpty {
+            warnings.append("these databases will not be backed up: \(others.joined(separator: ", "))")
+        }
         if let obstacle {
             warnings.append("backups are dumps, without point-in-time recovery, because \(obstacle.text)")
         }

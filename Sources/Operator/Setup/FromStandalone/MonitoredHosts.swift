@@ -43,7 +43,7 @@ struct MonitoredHosts {
             "take-over": new.takeOver, "dns": new.dns, "dns-server": new.dnsServer,
             "dns-zone": new.dnsZone, "dns-key": new.dnsKey, "alerts": new.alerts, "fencing": new.fencing,
             "watch-only": new.watchOnly ? "" : nil, "files": new.files.first, "files-exclude": new.filesExclude.first,
-            "job": new.job.first, "timings": new.timings,
+            "job": new.job.first, "timings": new.timings, "patroni": new.patroni ? "" : nil,
         ]
         if let option = settings.first(where: { $0.value != nil }) {
             throw CommandFailure(.usage, "--\(option.key) is for a new plan: with --from, edit your plan instead")

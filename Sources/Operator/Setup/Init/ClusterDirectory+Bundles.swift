@@ -11,15 +11,16 @@ extension ClusterDirectory {
         }
         let application: ApplicationOutline = outline.first
         for region in application.placement.regions.reversed() {
-            let shared = try HostSettings(application, in: region, isFirst: false)
+            let shared = try HostSettings(application, in: region, on: nil)
             try write(shared.configuration(outline.controllers), to: agentFile(region.region), .everyone)
             if let login = shared.login { try write(login, to: loginFile(region.region), .ownerOnly) }
             for host in region.hosts {
                 let place = bundles.firstIndex { $0.host == host } ?? bundles.count
                 if place == bundles.count { bundles.append(try bundle(for: host, now)) }
+                let isSpecial: Bool =
+                    host == region.first || application.patroni?.cluster(in: region).member(on: host) != nil
                 bundles[place].parts.append(
-                    try host == region.first
-                        ? firstAgent(of: region, outline, now) : agent(on: host, of: region.region, now)
+                    try isSpecial ? agent(on: host, of: region, outline, now) : agent(on: host, of: region.region, now)
                 )
             }
         }
@@ -116,31 +117,28 @@ extension ClusterDirectory {
         return HostBundle.Part(program: .agent, commands: commands + [Self.startAgent])
     }
 
-    /// The agent on the host of the application and its database.
-    private func firstAgent(
+    /// The agent on the host of the application or of a database server.
+    private func agent(
+        on host: HostAddress,
         of region: RegionHosts,
         _ outline: ClusterOutline,
         _ now: Timestamp
     ) throws(CommandFailure) -> HostBundle.Part {
-        let settings = try HostSettings(outline.first, in: region, isFirst: true)
+        let settings = try HostSettings(outline.first, in: region, on: host)
         var part = HostBundle.Part(
             program: .agent,
             preparations: settings.requirements,
             commands: settings.files
         )
         part.commands += try files(
-            ofAgent: region.first,
+            ofAgent: host,
             in: region.region,
             settings.configuration(outline.controllers),
             now
         )
         if let server = settings.server {
-            part.functions = [.postgres]
-            part.preparations += server.variables(
-                in: region,
-                of: outline.first,
-                isPrimary: region == outline.first.active
-            )
+            part.functions = [server.functions]
+            part.preparations += server.variables
             if let backups = outline.first.backups {
                 part.functions += backups.functions
                 part.preparations += backups.preparations(isPrimary: region == outline.first.active)

@@ -54,11 +54,12 @@ struct ClusterDirectory: Hashable, Sendable {
                 application: first.application,
                 writePorts: first.writePorts,
                 hosts: try makeHosts(outline, now),
-                primary: first.postgres == nil || first.isWatchOnly ? nil : first.active.first.description,
+                primary: first.primary?.description,
                 hasDNS: first.dns != nil && !first.isWatchOnly,
                 fencing: first.placement.fencing,
                 isWatchOnly: first.isWatchOnly,
-                timings: first.timings == .standard ? nil : first.timings
+                timings: first.timings == .standard ? nil : first.timings,
+                hasPatroni: first.patroni == nil ? nil : true
             )
             try save(setUp)
             return setUp

@@ -35,7 +35,9 @@ struct ApplicationOutline: Hashable, Sendable {
     /// The ports that accept writes. Fences close them.
     let writePorts: [UInt16]
     let postgres: PostgresSetUp?
-    let page: WebPage
+    let patroni: PatroniSetUp?
+    /// `nil` if only Patroni's database is guarded.
+    let page: WebPage?
     let startup: Startup
     /// The command that makes a region ready, with its arguments; may be empty.
     let takeOver: [String]
@@ -51,7 +53,12 @@ struct ApplicationOutline: Hashable, Sendable {
     var backups: ClusterBackups?
 
     /// What the plan calls its PostgreSQL database, if it has one.
-    var database: String? { workload?.clusters.isEmpty == false ? KubernetesWorkload.databaseName : postgres?.database }
+    var database: String? {
+        workload?.clusters.isEmpty == false ? KubernetesWorkload.databaseName : patroni?.database ?? postgres?.database
+    }
+
+    /// The host of its PostgreSQL primary.
+    var primary: HostAddress? { isWatchOnly ? nil : patroni?.active.leader.host ?? postgres.map { _ in active.first } }
 
     /// The chart always has a witness, and enough agents.
     var isAutomatic: Bool { workload == nil ? placement.isAutomatic : placement.fencing == .lease }

@@ -20,7 +20,7 @@ struct FirstPlan {
         let restores: String = outline.backups.map { "\n\($0.scenarios(of: outline))" } ?? ""
         let parts: [String] = [
             Self.opening(outline), try Self.regions(outline), try Self.checks(outline), try Self.dns(outline),
-            try Self.scenario(outline) + restores, try Self.channels(outline),
+            try Self.scenario(outline) + restores + Self.drills(outline), try Self.channels(outline),
         ]
         text = parts.joined(separator: "\n")
         provisional = Self.identity(outline, isWatchOnly: true) + Self.lease(outline) + (try Self.regions(outline))
@@ -49,7 +49,8 @@ struct FirstPlan {
 
     /// What a failover may lose; `nil` if nothing is replicated.
     private static func failoverRPO(_ outline: ApplicationOutline) -> String? {
-        !outline.directories.isEmpty ? "2m" : outline.database == nil ? nil : "1m"
+        // A standby cluster needs up to half a minute to find a new leader in the other region.
+        !outline.directories.isEmpty || outline.patroni != nil ? "2m" : outline.database == nil ? nil : "1m"
     }
 
     /// With backups, the plan's RPO is theirs, so a scenario that moves the application states its own.
@@ -92,8 +93,12 @@ struct FirstPlan {
 
     private static func regions(_ outline: ApplicationOutline) throws(CommandFailure) -> String {
         func serving(_ region: RegionHosts, _ role: String) throws(CommandFailure) -> String {
-            let web = try JSONText.line(of: outline.page.origin(on: region.first))
-            let address = try JSONText.line(of: "\(region.first.inURL):\(outline.page.port)")
+            guard let page = outline.page else {
+                let members: String = FlowYAML.quoted(outline.patroni?.cluster(in: region).endpoints ?? "")
+                return "  \(region.region): {role: \(role), endpoints: {members: \(members)}}\n"
+            }
+            let web = try JSONText.line(of: page.origin(on: region.first))
+            let address = try JSONText.line(of: "\(region.first.inURL):\(page.port)")
             let host = outline.hasHostCheck ? ", host: \(address)" : ""
             return "  \(region.region): {role: \(role), endpoints: {web: \(web)\(host)}}\n"
         }
@@ -102,12 +107,11 @@ struct FirstPlan {
     }
 
     private static func checks(_ outline: ApplicationOutline) throws(CommandFailure) -> String {
-        let url = try JSONText.line(of: "{{region.endpoints.web}}\(outline.page.path)")
         // CloudNativePG restarts a primary to demote it.
         let scope: String = outline.workload == nil ? "" : ", only_active: true"
         // Three agents probe each database there, and every probe is a TLS login.
         let pace: String = outline.workload == nil ? "" : ", every: 5s, timeout: 5s"
-        let supervision: String = outline.workload == nil ? ", supervise: true" : ""
+        let supervision: String = outline.postgres != nil && outline.workload == nil ? ", supervise: true" : ""
         let database = outline.database.map {
             """
               db: {uses: postgres, with: {database: "\($0)"\(supervision)}, critical: true\(scope)\(pace)}
@@ -120,6 +124,33 @@ struct FirstPlan {
         }
         // Agents that only watch have no login and copy nothing.
         let replication: String = outline.isWatchOnly ? "" : (database ?? "") + files.joined()
+        let availability: String =
+            try outline.page.map { page throws(CommandFailure) in try checks(of: page, outline) }
+            ?? memberChecks(outline)
+        return "checks:\n" + availability + replication + (outline.backups?.check ?? "")
+    }
+
+    private static func memberChecks(_ outline: ApplicationOutline) -> String {
+        let (fast, reachable): (String, String) =
+            outline.hasFastTimings ? (FastTimings.webCheck, FastTimings.hostCheck) : ("", "")
+        return """
+              db-port:                               # does any member accept connections?
+                uses: tcp
+                with: {any_of: "{{region.endpoints.members}}"}
+                critical: true
+                from: [local, vantage]               # from inside the region and from the others
+                only_active: true                    # the standby's port is fenced
+            \(fast)  hosts:                                 # can any member's host be reached?
+                uses: tcp
+                with: {any_of: "{{region.endpoints.members}}", allow_refused: true}
+                critical: true
+                from: [vantage]
+            \(reachable)
+            """
+    }
+
+    private static func checks(of page: WebPage, _ outline: ApplicationOutline) throws(CommandFailure) -> String {
+        let url = try JSONText.line(of: "{{region.endpoints.web}}\(page.path)")
         let purpose =
             outline.startup.needsDatabase
             ? "the application itself" : "a page that needs no database: the standby's is fenced"
@@ -136,7 +167,6 @@ struct FirstPlan {
 
             """
         let web: String = """
-            checks:
               web:                                   # \(purpose)
                 uses: http
                 with: {url: \(url)}
@@ -146,9 +176,9 @@ struct FirstPlan {
             """
         let parts: [String] = [
             web, outline.hasFastTimings ? FastTimings.webCheck : "", outline.startup.needsDatabase ? standby : "",
-            outline.hasHostCheck ? host : "", outline.hasFastTimings ? FastTimings.hostCheck : "", replication,
+            outline.hasHostCheck ? host : "", outline.hasFastTimings ? FastTimings.hostCheck : "",
         ]
-        return parts.joined() + (outline.backups?.check ?? "")
+        return parts.joined()
     }
 
     private static func filesID(_ index: Int) -> String { index == 0 ? "files" : "files-\(index + 1)" }
@@ -225,9 +255,9 @@ struct FirstPlan {
             \(try steps(outline, isPlanned: false))
             """
         guard outline.database != nil || !outline.directories.isEmpty else { return failure }
-        let limit: String = outline.directories.isEmpty ? "20s" : "30s"
+        let limit: String = outline.directories.isEmpty && outline.patroni == nil ? "20s" : "30s"
         let budget: String =
-            outline.postgres == nil || outline.workload != nil
+            outline.database == nil || outline.workload != nil
             ? "" : "\n    max_downtime: \(limit)                    # rolled back if the target is not promoted by then"
         return """
             \(failure)
@@ -254,7 +284,7 @@ struct FirstPlan {
             outline.workload == nil ? ("lsn", "at_least") : ("token", "promotion_token")
         let slow: [String] = outline.workload == nil ? [] : ["timeout: 5m"]
         // Clients need not wait for the old server's restart. But it cannot come later: the standby may still need WAL from it.
-        let restartsAside: Bool = outline.workload == nil
+        let restartsAside: Bool = outline.workload == nil && outline.patroni == nil
         if isPlanned, let source = database(in: "source") {
             let stop: String = restartsAside ? ", stop: true" : ""
             add("fence", "postgres.fence", with: source + stop, "outputs: [\(proof.output)]", extra: slow)
@@ -296,14 +326,24 @@ struct FirstPlan {
             let parameters = #"record: public, to: "{{target}}""#
             add("dns", "dns.failover", with: parameters, "retry: {attempts: 7, backoff: 2s}")
         }
-        let page = try JSONText.line(of: "{{target.endpoints.web}}\(outline.page.path)")
-        let retry: String = "\(startupRetry)   # five minutes for the application to start"
-        add("verify", "http.verify", with: "url: \(page)", "timeout: 10s", retry)
+        if let page = outline.page {
+            let url = try JSONText.line(of: "{{target.endpoints.web}}\(page.path)")
+            let retry: String = "\(startupRetry)   # five minutes for the application to start"
+            add("verify", "http.verify", with: "url: \(url)", "timeout: 10s", retry)
+        }
         if isPlanned, let source = database(in: "source") {
             if restartsAside { last = "[verify, read-only]" }
             add("rejoin", "postgres.rejoin", with: source, "on_failure: continue")
         }
         return text
+    }
+
+    private static func drills(_ outline: ApplicationOutline) -> String {
+        let move: String =
+            #"failover: {scenario: switchover, every: 90d, window: "Sat 02:00-05:00", stay: 1m}   # each run needs approval"#
+        let lines: [String] = [outline.patroni == nil || outline.isWatchOnly ? nil : move, outline.backups?.drill]
+            .compactMap(\.self)
+        return lines.isEmpty ? "" : "\ndrills:\n" + lines.map { "  \($0)\n" }.joined()
     }
 
     private static func channels(_ outline: ApplicationOutline) throws(CommandFailure) -> String {

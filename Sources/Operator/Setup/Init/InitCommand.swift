@@ -22,6 +22,11 @@ struct InitCommand: RunnableCommand {
             holdfast init acme --active east=10.1.0.5 --standby west=10.2.0.5 --witness third=10.3.0.5 --postgres 15/main \
             --repository east=sftp:10.1.0.9:/srv/shop --repository west=sftp:10.2.0.9:/srv/shop
 
+            With --patroni, it adopts a running Patroni cluster and its standby cluster. Name one member in each region: \
+            it finds the others over ssh, and no database is restarted. Then run holdfast deploy:
+
+            holdfast init acme --patroni --active east=10.1.0.5 --standby west=10.2.0.5 --witness third=10.3.0.5,10.3.0.6
+
             With --from, it creates a cluster for a plan that you have been running without one. The plan keeps its \
             commands and history, but from then on runs only through the cluster.
 
@@ -114,7 +119,7 @@ struct InitCommand: RunnableCommand {
         let plan = try FirstPlan(outline.first)
         let directory = ClusterDirectory(path: dir ?? outline.cluster)
         let setUp = try directory.create(outline, plan, now: environment.now)
-        var report = InitReport(setUp, in: directory, isPlanValid: outline.first.postgres != nil, environment)
+        var report = InitReport(setUp, in: directory, isPlanValid: outline.first.database != nil, environment)
         var hints: [StyledText] = report.hints(outline.first)
         if let added = outline.first.backups {
             hints += added.hints(for: outline.first, in: directory)
@@ -205,12 +210,18 @@ private struct InitReport: Encodable {
     }
 
     func hints(_ outline: ApplicationOutline) -> [StyledText] {
-        let isForgotten = outline.postgres == nil && outline.takeOver.isEmpty && outline.writePorts.contains(5432)
+        let isForgotten = outline.database == nil && outline.takeOver.isEmpty && outline.writePorts.contains(5432)
         let database = "This plan promotes no database. For PostgreSQL, remove \(directory) and add --postgres 15/main."
         let standby =
             "The page must answer in the standby, without a database. If it cannot, remove \(directory) and add --needs-database."
-        return (isForgotten ? [StyledText(database, .warning)] : [])
-            + (outline.postgres != nil && !outline.startup.needsDatabase ? [StyledText(standby)] : [])
+        let ports: String = outline.writePorts.map(String.init).joined(separator: ", ")
+        let found: [String] =
+            outline.patroni.map {
+                $0.summary + (outline.isWatchOnly ? [] : ["The standby's fence closes the ports \(ports)."])
+            } ?? []
+        return found.map { StyledText($0) } + (isForgotten ? [StyledText(database, .warning)] : [])
+            + (outline.database != nil && outline.page != nil && !outline.startup.needsDatabase
+                ? [StyledText(standby)] : [])
     }
 
     func lines(_ cluster: String, hints: [StyledText]) -> [StyledText] {

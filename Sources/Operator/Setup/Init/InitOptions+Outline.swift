@@ -15,10 +15,10 @@ extension InitOptions {
             given: application,
             as: Self.name
         )
-        let active = try await interview.answer(Questions.active, given: active) { text throws(CommandFailure) in
+        var active = try await interview.answer(Questions.active, given: active) { text throws(CommandFailure) in
             try RegionHosts(text)
         }
-        let standby = try await interview.answer(Questions.standby, given: standby.last) {
+        var standby = try await interview.answer(Questions.standby, given: standby.last) {
             text throws(CommandFailure) in
             try RegionHosts(text, besides: [active])
         }
@@ -26,6 +26,8 @@ extension InitOptions {
             text throws(CommandFailure) in
             try text.isEmpty ? nil : RegionHosts(text, besides: [active, standby])
         }
+        let patroni: PatroniSetUp? = try await settings.findPatroni(active, standby, witness, prefix: "", environment)
+        (active, standby) = (patroni?.active.region ?? active, patroni?.standby.region ?? standby)
         let fencing: Fencing = try await settings.fencing(interview, default: .lease)
         // No quorum survives the loss of either of two sites. A controller in the standby survives that of the active
         // one, and with confirmed fencing its own loss stops no writes.
@@ -56,9 +58,12 @@ extension InitOptions {
         )
         return ClusterOutline(
             cluster: cluster,
-            controllers: Self.topology([controller] + (count == 1 ? [] : [active, standby])),
+            controllers: Self.topology(
+                [controller] + (count == 1 ? [] : [active, standby]),
+                avoiding: patroni?.members.map(\.host) ?? []
+            ),
             operatorName: try operatorName(in: environment),
-            first: try await settings.outline(of: ApplicationID(application), prefix: "", placement, interview)
+            first: try await settings.outline(of: ApplicationID(application), prefix: "", placement, patroni, interview)
         )
     }
 
@@ -94,14 +99,14 @@ extension InitOptions {
     }
 
     /// Places each controller on the last host of its region, so that etcd does not compete with a database for the
-    /// disk.
-    private static func topology(_ places: [RegionHosts]) -> ControllerTopology {
+    /// disk. Patroni's members are avoided for the same reason.
+    private static func topology(_ places: [RegionHosts], avoiding members: [HostAddress]) -> ControllerTopology {
         ControllerTopology(
             all: places.enumerated().map { index, place in
                 ControllerNode(
                     id: ControllerID("c\(index + 1)"),
                     region: place.region,
-                    host: place.hosts.last ?? place.first
+                    host: place.hosts.last { !members.contains($0) } ?? place.hosts.last ?? place.first
                 )
             }
         )

@@ -50,7 +50,9 @@ struct PostgresSetUp: Hashable, Sendable {
     }
 
     /// A word that the server's own host fills in.
-    func placeholder(_ name: String) -> String { "@\(prefix)POSTGRES_\(name)@" }
+    static func placeholder(_ name: String, prefix: String) -> String { "@\(prefix)POSTGRES_\(name)@" }
+
+    func placeholder(_ name: String) -> String { Self.placeholder(name, prefix: prefix) }
 
     /// Its entry in agent.yaml on a server's own host.
     func serving(_ application: ApplicationID, on host: HostAddress) -> AgentEntry {
@@ -77,8 +79,8 @@ struct PostgresSetUp: Hashable, Sendable {
         ]
     }
 
-    /// The shell variables that ``HostScript/postgres`` needs on the first host of a region.
-    func variables(in region: RegionHosts, of outline: ApplicationOutline, isPrimary: Bool) -> [String] {
+    /// For the first host of a region.
+    func steps(in region: RegionHosts, of outline: ApplicationOutline, isPrimary: Bool) -> ServerSteps {
         let other: HostAddress = (region == outline.active ? outline.standby : outline.active).first
         let agents: String = region.hosts.dropFirst().map(\.description).joined(separator: " ")
         let lines: [KeyValuePairs<String, String>] = [
@@ -89,7 +91,6 @@ struct PostgresSetUp: Hashable, Sendable {
             ["here": region.first.description, "other": other.description, "agent_hosts": agents],
             ["agent_password": passwords[0], "rejoin_password": passwords[1]],
         ]
-        return lines.map { $0.map { "\($0.key)=\(ShellText.word($0.value))" }.joined(separator: " ") }
-            + (prefix.isEmpty ? [] : ["prefix=\(ShellText.word(prefix))"])
+        return ServerSteps(functions: .postgres, variables: lines + (prefix.isEmpty ? [] : [["prefix": prefix]]))
     }
 }

@@ -37,12 +37,14 @@ struct SetUp: Codable, Hashable, Sendable {
     var isRemoved: Bool?
     /// The default for `holdfast add-application`; `nil` means standard.
     var timings: Timings?
+    /// Only from `holdfast init --patroni`, where `primary` was the leader.
+    var hasPatroni: Bool?
     /// Only from `holdfast init --aws`.
     var aws: StackLayout?
     /// Only from `holdfast init --kubernetes`.
     var kubernetes: KubernetesLayout?
 
-    private var hasFences: Bool { standalone == nil && isWatchOnly != true }
+    var hasFences: Bool { standalone == nil && isWatchOnly != true }
 
     static let fileName = "set-up.json"
 
@@ -101,63 +103,82 @@ extension SetUp {
         let adopting: [String] = (standalone?.dnsGroups ?? ["public"]).map {
             "holdfast dns adopt \(application) \($0) \(reason)"
         }
-        let steps: [SetUpStep?] = [
+        guard hasPatroni != true else { return installations(done) + [deployment(in: directory, done)] }
+        let steps: [SetUpStep?] =
+            installations(done) + [
+                SetUpStep(
+                    title: "let this machine reach the cluster",
+                    command: Self.operatorCommand(directory, environment),
+                    isDone: done.isOperatorSetUp
+                ),
+                (primary != nil || !hasFences) && done.isPlanValid
+                    ? nil
+                    : SetUpStep(
+                        title: "read and complete the plan, until this finds no error",
+                        command: "holdfast plan lint \(plan)",
+                        isDone: done.isPlanValid
+                    ),
+                primary.map {
+                    SetUpStep(
+                        title: "prepare PostgreSQL on \($0): roles, rules and settings. This may restart it once; "
+                            + "without -s prepare-postgres it only shows the changes",
+                        command: "ssh root@\($0) sh -s prepare-postgres \(bundle($0))",
+                        isDone: done.isPrimaryPrepared
+                    )
+                },
+                standalone?.planVersion.flatMap { _ in hosts.first }.map {
+                    SetUpStep(
+                        title: "give the controller the standalone history",
+                        command: "ssh root@\($0.address) sh < \(ShellText.word(directory.historyFile))",
+                        isDone: done.isHistoryInstalled
+                    )
+                },
+                SetUpStep(
+                    title: "set up the hosts" + (hasFences ? " that serve no customers" : "")
+                        + (primary == nil ? "" : ", and the standby"),
+                    command: Self.loop(first) { "ssh root@\($0) sh \(bundle($0))" },
+                    isDone: first.isEmpty
+                ),
+                SetUpStep(
+                    title: !hasFences
+                        ? "apply the plan"
+                        : "set up \(serving) and apply the plan: in between, port \(ports) is closed there",
+                    // Without a leader the plan could not be applied, and the port would stay closed.
+                    command: (["holdfast controllers"] + last.map { "ssh root@\($0) sh \(bundle($0))" } + applying)
+                        .joined(
+                            separator: " && "
+                        ),
+                    isDone: last.isEmpty && done.isPlanApplied,
+                    closesPorts: hasFences,
+                    appliesPlan: true
+                ),
+                !hasDNS
+                    ? nil
+                    : SetUpStep(
+                        title: "let Holdfast change the DNS record",
+                        command: adopting.joined(separator: " && "),
+                        isDone: done.isDNSAdopted
+                    ),
+            ]
+        return steps.compactMap(\.self)
+    }
+
+    func installations(_ done: SetUpProgress) -> [SetUpStep] {
+        [
             Self.installing("agent", on: hosts.filter { $0.agent != nil }, but: done.withAgentPackage),
             Self.installing("controller", on: hosts.filter { $0.controller != nil }, but: done.withControllerPackage),
-            SetUpStep(
-                title: "let this machine reach the cluster",
-                command: Self.operatorCommand(directory, environment),
-                isDone: done.isOperatorSetUp
-            ),
-            (primary != nil || !hasFences) && done.isPlanValid
-                ? nil
-                : SetUpStep(
-                    title: "read and complete the plan, until this finds no error",
-                    command: "holdfast plan lint \(plan)",
-                    isDone: done.isPlanValid
-                ),
-            primary.map {
-                SetUpStep(
-                    title: "prepare PostgreSQL on \($0): roles, rules and settings. This may restart it once; "
-                        + "without -s prepare-postgres it only shows the changes",
-                    command: "ssh root@\($0) sh -s prepare-postgres \(bundle($0))",
-                    isDone: done.isPrimaryPrepared
-                )
-            },
-            standalone?.planVersion.flatMap { _ in hosts.first }.map {
-                SetUpStep(
-                    title: "give the controller the standalone history",
-                    command: "ssh root@\($0.address) sh < \(ShellText.word(directory.historyFile))",
-                    isDone: done.isHistoryInstalled
-                )
-            },
-            SetUpStep(
-                title: "set up the hosts" + (hasFences ? " that serve no customers" : "")
-                    + (primary == nil ? "" : ", and the standby"),
-                command: Self.loop(first) { "ssh root@\($0) sh \(bundle($0))" },
-                isDone: first.isEmpty
-            ),
-            SetUpStep(
-                title: !hasFences
-                    ? "apply the plan"
-                    : "set up \(serving) and apply the plan: in between, port \(ports) is closed there",
-                // Without a leader the plan could not be applied, and the port would stay closed.
-                command: (["holdfast controllers"] + last.map { "ssh root@\($0) sh \(bundle($0))" } + applying).joined(
-                    separator: " && "
-                ),
-                isDone: last.isEmpty && done.isPlanApplied,
-                closesPorts: hasFences,
-                appliesPlan: true
-            ),
-            !hasDNS
-                ? nil
-                : SetUpStep(
-                    title: "let Holdfast change the DNS record",
-                    command: adopting.joined(separator: " && "),
-                    isDone: done.isDNSAdopted
-                ),
         ]
-        return steps.compactMap(\.self)
+    }
+
+    /// Patroni's leader may change, and must come first, so its steps are not listed one by one.
+    private func deployment(in directory: ClusterDirectory, _ done: SetUpProgress) -> SetUpStep {
+        SetUpStep(
+            title: "set up the hosts, and apply the plan" + (hasFences ? ": clients must reconnect once" : ""),
+            command: "holdfast deploy --dir \(ShellText.word(directory.path))",
+            isDone: hosts.allSatisfy { done.setUp.contains($0.address) } && done.isPlanApplied
+                && (!hasDNS || done.isDNSAdopted),
+            closesPorts: hasFences
+        )
     }
 
     /// The command for Debian. `scp` takes any host in brackets, and needs them around an address of IPv6.

@@ -50,7 +50,7 @@ struct KubernetesInit {
             "network": !command.stack.network.isEmpty, "from": command.from != nil,
             "state-dir": command.stateDir != nil, "controller": answers.controller != nil,
             "controllers": answers.controllers ?? "3" != "3", "watch-only": settings.watchOnly,
-            "writes": settings.writes != nil, "postgres": settings.postgres != nil,
+            "writes": settings.writes != nil, "postgres": settings.postgres != nil, "patroni": settings.patroni,
             "take-over": settings.takeOver != nil, "files": !settings.files.isEmpty, "job": !settings.job.isEmpty,
         ]
         if let option = unsupported.first(where: \.value) {

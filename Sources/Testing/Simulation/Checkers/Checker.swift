@@ -34,7 +34,7 @@ struct Checkers {
             DNSDone(), WellForLong(setting), UpForLong(setting), Heartbeats(), DrillsGiveWay(), ColdStandbyRules(),
             FailOpenRules(), PausedOutagePages(), SupervisionRules(), PlannedMoveRules(),
             OutagesIncludeBlockedWrites(), OverloadClosesNoFence(setting), LeasesOutliveControllers(setting),
-            FencedRegionsFail(setting), ProvenLineage(),
+            FencedRegionsFail(setting), ProvenLineage(), MemberRules(),
         ]
     }
 

@@ -58,6 +58,27 @@ struct PlannedMoveRules: Checker {
     }
 }
 
+/// 3.21: a region is not given up for a lost leader that is replaced in time, and otherwise it is, whatever has happened to
+/// a replica of the target.
+struct MemberRules: Checker {
+    let rule: String = "3.21"
+
+    mutating func see(_ event: WorldEvent, in world: World) -> String? {
+        guard let members = world.infrastructure?.members,
+            let active = world.setting.applications.first.flatMap(world.activeRegion),
+            let since = members.leaderlessSince[active]
+        else { return nil }
+        let hasPower: Bool = world.services.hasPower(active)
+        if case .journalled(let record) = event, case .failover(.proposalOpened) = record.event, hasPower,
+            !members.isStuck
+        {
+            return "\(active) is given up while it elects another member"
+        }
+        let limit: Duration = .seconds(45) + (hasPower ? ManagedMembers.repairTime : .zero)
+        return world.scheduler.now - since > limit ? "\(active) has no leader, and is not failed over" : nil
+    }
+}
+
 extension World {
     /// Its failover needs no evidence from other regions (rule S2).
     func hasLostServer(in region: RegionID) -> Bool { infrastructure?.servers.outages[region] == .lost }

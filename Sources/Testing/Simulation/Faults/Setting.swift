@@ -54,6 +54,8 @@ package struct Setting: Hashable, Sendable {
     var hasInfrastructure: Bool = false
     /// Whether the plan also has that database supervised, and a planned move for it.
     var supervisesDatabase: Bool = false
+    /// Whether that database has ``ManagedMembers``.
+    var hasMembers: Bool = false
     /// Controllers that wake less often are cheaper to simulate.
     var shortestControllerSleep: Duration = .zero
     /// The bug whose fault schedule runs, whether or not it is planted.

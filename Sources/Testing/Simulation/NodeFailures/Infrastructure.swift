@@ -4,6 +4,8 @@ import Domain
 final class Infrastructure {
     private unowned let world: World
     var servers = PostgresServers()
+    /// `nil` where each region has one server.
+    var members: ManagedMembers?
     /// Those that are not repaired yet.
     private(set) var faults: [NodeFault] = []
     /// Each controller's last probe of etcd.
@@ -12,7 +14,10 @@ final class Infrastructure {
     private(set) var supervisedAt: Instant = .boot
     private var storeCuts: [Fault] = []
 
-    init(of world: World) { self.world = world }
+    init(of world: World) {
+        self.world = world
+        members = world.setting.hasMembers ? ManagedMembers() : nil
+    }
 
     func has(_ fault: NodeFault) -> Bool { faults.contains(fault) }
 
@@ -76,7 +81,7 @@ final class Infrastructure {
                 controller.startController()
             }
         }
-        let hosts: [AgentHost] = world.agents.filter { hasDatabase($0.id) }
+        let hosts: [AgentHost] = world.agents.filter { isLeader($0.id) }
         servers.running = Set(hosts.filter { $0.isPowered && !has(.databaseStopped($0.region)) }.map(\.region))
             .subtracting(servers.outages.keys)
         servers.withoutSlot = Set(hosts.map(\.region).filter { has(.slotDropped($0)) })
@@ -106,12 +111,31 @@ final class Infrastructure {
 
     private func sampleRegularly() {
         let interval: Duration = world.setting.detection.reportEvery
+        elect()
         servers.advance(by: interval)
         for agent in world.agents { agent.refreshHello() }
         world.scheduler.after(interval) { self.sampleRegularly() }
     }
 
-    private func hasDatabase(_ agent: AgentID) -> Bool { PostgresServers.hosts.values.contains(agent) }
+    /// The application is back once the lost leader's successor is.
+    private func elect() {
+        guard let before = members?.leaders,
+            members?.elect(among: Set(world.agents.filter(\.isPowered).map(\.id)), at: world.scheduler.now) == true
+        else { return }
+        for (region, leader) in before.sorted(by: { $0.key < $1.key }) where !isLeader(leader) {
+            servers.beginTimeline(in: region)
+            for effect in effects(of: .hostDown(leader)) { world.end(effect) }
+        }
+        reconcile()
+    }
+
+    private func isLeader(_ agent: AgentID) -> Bool {
+        (members?.leaders ?? PostgresServers.hosts).values.contains(agent)
+    }
+
+    private func hasDatabase(_ agent: AgentID) -> Bool {
+        PostgresServers.hosts.values.contains(agent) || members != nil && ManagedMembers.replicas.values.contains(agent)
+    }
 
     func hooks(of agent: AgentID) -> [HookName] { hasDatabase(agent) ? Self.hooks : [] }
 
@@ -120,7 +144,10 @@ final class Infrastructure {
         + BackupAction.allCases.map { $0.hook(for: BackupName(Setting.backup)) }
 
     func describe(_ host: AgentHost, in hello: inout AgentHello) {
-        if hasDatabase(host.id) { hello.databases = [servers.description(in: host.region)] }
+        if hasDatabase(host.id) {
+            let leader: DatabaseDescription = servers.description(in: host.region)
+            hello.databases = [members?.description(of: host.id, in: host.region, leader: leader) ?? leader]
+        }
         if has(.diskFull(host.id)) { hello.shortages = [Shortage("the disk of /var/lib/holdfast", "nothing is left")] }
         for index in hello.fences.indices where has(.fenceBypassed(host.id)) {
             hello.fences[index].gap = "a client uses a port that the fence does not close"
@@ -132,7 +159,10 @@ final class Infrastructure {
         guard check.uses.kind == .backup || check.uses.kind?.probesDatabase == true else { return nil }
         guard hasDatabase(agent) else { return Observation(.notRun, "agent.yaml does not define it") }
         if check.with[CheckKind.superviseParameter] != nil { supervisedAt = world.scheduler.now }
-        guard check.uses.kind == .backup else { return servers.observe(check) }
+        guard check.uses.kind == .backup else {
+            return (isLeader(agent) ? nil : members?.observe(check, by: agent, behind: servers))
+                ?? servers.observe(check)
+        }
         return has(.backupsStale(check.subject))
             ? Observation(.failed, "the newest backup is 2d old", [.restorable: 172_800])
             : Observation(.passed, "restorable", [.restorable: 10])

@@ -69,6 +69,26 @@ struct PostgresServers {
         return .succeeded(outputs: [:])
     }
 
+    /// Those of another member that has all of its WAL.
+    func figuresOfReplica(in region: RegionID) -> [ReplicationFigure: Double] {
+        guard let server = servers[region] else { return [:] }
+        return [
+            .timeline: server.timeline, .history: diverged.contains(region) ? 2 : 1, .received: server.position,
+            .lag: server.lag / .seconds(1),
+        ]
+    }
+
+    /// Another member of the region takes over its writes.
+    mutating func beginTimeline(in region: RegionID) {
+        guard let server = servers[region], server.isPrimary else { return }
+        servers[region] = Server(
+            isPrimary: true,
+            timeline: server.timeline + 1,
+            position: server.position,
+            fork: server.position
+        )
+    }
+
     func description(in region: RegionID) -> DatabaseDescription {
         var description = DatabaseDescription(name: Self.name, application: nil)
         if !running.contains(region) {

@@ -23,6 +23,14 @@ extension FaultSchedule {
         case .anyLineageCounts:
             change { $0.servers.diverged = [target] }
             after(Self.settlingTime + .seconds(12)) { self.strike(.powerLoss(source), for: .seconds(60)) }
+        case .worstMemberDecides:
+            change { $0.members?.stopped = ["b2"] }
+            after(Self.settlingTime + .seconds(12)) { self.strike(.powerLoss(source), for: .seconds(90)) }
+        case .localRepairIsNotAwaited, .localRepairNeverEnds:
+            change {
+                $0.members?.isStuck = bug == .localRepairNeverEnds
+                if !$0.has(.hostDown("a1")) { $0.inject(.hostDown("a1")) }
+            }
         case .sampledLagIsProof:
             change { $0.inject(.slotDropped(target)) }
             move(in: Self.settlingTime + .milliseconds(100))

@@ -265,7 +265,8 @@ extension FaultSchedule {
             .releasedPermitsAreTaken, .anyProcessTakesPermits, .pausesMuteOutages:
             return hidePermit(for: bug)
         case .everyServerFaultIsALoss, .lostServersAreIgnored, .freezesAllowRestarts, .haltsNeverEnd,
-            .sampledLagIsProof, .downtimeIsUnlimited, .silentTargetsAreRolledBack, .anyLineageCounts:
+            .sampledLagIsProof, .downtimeIsUnlimited, .silentTargetsAreRolledBack, .anyLineageCounts,
+            .worstMemberDecides, .localRepairIsNotAwaited, .localRepairNeverEnds:
             return disturbDatabase(for: bug)
         case .promisesAreNeverRequested, .onePromiseIsEnough, .promisesAreNotAwaited, .promisesOutlastAttestations,
             .newGuarantorsAttestAtOnce, .fencedPrimariesStay, .promisedLeasesAreFailed:

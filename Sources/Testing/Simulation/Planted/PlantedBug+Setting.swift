@@ -127,6 +127,10 @@ extension Setting {
             let seed: UInt64 = seed
             self = .ofNodeFailures
             (self.seed, exposedBug, supervisesDatabase) = (seed, bug, true)
+        case .worstMemberDecides, .localRepairIsNotAwaited, .localRepairNeverEnds:
+            let seed: UInt64 = seed
+            self = .ofNodeFailures
+            (self.seed, exposedBug, hasMembers, rpo) = (seed, bug, true, .seconds(120))
         case .permitsTimeOut: fencing = .confirmed
         case .failedFencingHookCounts: (fencing, hasFencingHook, hookFailures) = (.confirmed, true, 1)
         case .resumeForgetsPermits, .permitsAreSentUnstored, .releasedPermitsAreTaken, .anyProcessTakesPermits,

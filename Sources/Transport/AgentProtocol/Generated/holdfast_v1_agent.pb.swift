@@ -310,6 +310,16 @@ nonisolated struct WireDatabaseDescription: Sendable {
   /// Clears the value of `clients`. Subsequent reads from it will return its default value.
   mutating func clearClients() {self._clients = nil}
 
+  /// Left out unless its server runs on the agent's host.
+  var member: WireDatabaseMember {
+    get {_member ?? WireDatabaseMember()}
+    set {_member = newValue}
+  }
+  /// Returns true if `member` has been explicitly set.
+  var hasMember: Bool {self._member != nil}
+  /// Clears the value of `member`. Subsequent reads from it will return its default value.
+  mutating func clearMember() {self._member = nil}
+
   var unknownFields = SwiftProtobuf.UnknownStorage()
 
   init() {}
@@ -319,6 +329,99 @@ nonisolated struct WireDatabaseDescription: Sendable {
   fileprivate var _reason: String? = nil
   fileprivate var _startCommand: String? = nil
   fileprivate var _clients: WireClientActivity? = nil
+  fileprivate var _member: WireDatabaseMember? = nil
+}
+
+/// The server on the agent's host, as one of several that hold a region's copy of a database.
+nonisolated struct WireDatabaseMember: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  /// Its name in the cluster manager, such as Patroni.
+  var name: String {
+    get {_name ?? String()}
+    set {_name = newValue}
+  }
+  /// Returns true if `name` has been explicitly set.
+  var hasName: Bool {self._name != nil}
+  /// Clears the value of `name`. Subsequent reads from it will return its default value.
+  mutating func clearName() {self._name = nil}
+
+  var role: WireDatabaseMember.Role = .unspecified
+
+  /// Whether its server answers.
+  var isUp: Bool = false
+
+  /// How long the cluster manager may need to restore writes with this member. Left out if it would not try.
+  var repairTime: SwiftProtobuf.Google_Protobuf_Duration {
+    get {_repairTime ?? SwiftProtobuf.Google_Protobuf_Duration()}
+    set {_repairTime = newValue}
+  }
+  /// Returns true if `repairTime` has been explicitly set.
+  var hasRepairTime: Bool {self._repairTime != nil}
+  /// Clears the value of `repairTime`. Subsequent reads from it will return its default value.
+  mutating func clearRepairTime() {self._repairTime = nil}
+
+  /// The names of the other members that could be elected. At most 32 are read.
+  var peers: [String] = []
+
+  var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  nonisolated enum Role: SwiftProtobuf.Enum, Swift.CaseIterable {
+    typealias RawValue = Int
+
+    /// The agent knows of no cluster manager.
+    case unspecified // = 0
+
+    /// The primary, or in a standby region the server that would be promoted.
+    case leader // = 1
+
+    /// It follows the leader, and could be elected in its place.
+    case candidate // = 2
+
+    /// It could not be elected now. An unknown role counts as this one.
+    case ineligible // = 3
+    case UNRECOGNIZED(Int)
+
+    init() {
+      self = .unspecified
+    }
+
+    init?(rawValue: Int) {
+      switch rawValue {
+      case 0: self = .unspecified
+      case 1: self = .leader
+      case 2: self = .candidate
+      case 3: self = .ineligible
+      default: self = .UNRECOGNIZED(rawValue)
+      }
+    }
+
+    var rawValue: Int {
+      switch self {
+      case .unspecified: return 0
+      case .leader: return 1
+      case .candidate: return 2
+      case .ineligible: return 3
+      case .UNRECOGNIZED(let i): return i
+      }
+    }
+
+    // The compiler won't synthesize support with the UNRECOGNIZED case.
+    static let allCases: [WireDatabaseMember.Role] = [
+      .unspecified,
+      .leader,
+      .candidate,
+      .ineligible,
+    ]
+
+  }
+
+  init() {}
+
+  fileprivate var _name: String? = nil
+  fileprivate var _repairTime: SwiftProtobuf.Google_Protobuf_Duration? = nil
 }
 
 /// What the clients of a primary do. A move compares that of its target with that of its source. At most 64 names of
@@ -1372,7 +1475,7 @@ nonisolated extension WireFenceBreach: SwiftProtobuf.Message, SwiftProtobuf._Mes
 
 nonisolated extension WireDatabaseDescription: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   static let protoMessageName: String = _protobuf_package + ".DatabaseDescription"
-  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}name\0\u{1}application\0\u{3}takes_writes\0\u{1}reason\0\u{3}start_command\0\u{1}clients\0")
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}name\0\u{1}application\0\u{3}takes_writes\0\u{1}reason\0\u{3}start_command\0\u{1}clients\0\u{1}member\0")
 
   mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -1386,6 +1489,7 @@ nonisolated extension WireDatabaseDescription: SwiftProtobuf.Message, SwiftProto
       case 4: try { try decoder.decodeSingularStringField(value: &self._reason) }()
       case 5: try { try decoder.decodeSingularStringField(value: &self._startCommand) }()
       case 6: try { try decoder.decodeSingularMessageField(value: &self._clients) }()
+      case 7: try { try decoder.decodeSingularMessageField(value: &self._member) }()
       default: break
       }
     }
@@ -1414,6 +1518,9 @@ nonisolated extension WireDatabaseDescription: SwiftProtobuf.Message, SwiftProto
     try { if let v = self._clients {
       try visitor.visitSingularMessageField(value: v, fieldNumber: 6)
     } }()
+    try { if let v = self._member {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 7)
+    } }()
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -1424,9 +1531,68 @@ nonisolated extension WireDatabaseDescription: SwiftProtobuf.Message, SwiftProto
     if lhs._reason != rhs._reason {return false}
     if lhs._startCommand != rhs._startCommand {return false}
     if lhs._clients != rhs._clients {return false}
+    if lhs._member != rhs._member {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
+}
+
+nonisolated extension WireDatabaseMember: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  static let protoMessageName: String = _protobuf_package + ".DatabaseMember"
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}name\0\u{1}role\0\u{3}is_up\0\u{3}repair_time\0\u{1}peers\0")
+
+  mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularStringField(value: &self._name) }()
+      case 2: try { try decoder.decodeSingularEnumField(value: &self.role) }()
+      case 3: try { try decoder.decodeSingularBoolField(value: &self.isUp) }()
+      case 4: try { try decoder.decodeSingularMessageField(value: &self._repairTime) }()
+      case 5: try { try decoder.decodeRepeatedStringField(value: &self.peers) }()
+      default: break
+      }
+    }
+  }
+
+  func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    try { if let v = self._name {
+      try visitor.visitSingularStringField(value: v, fieldNumber: 1)
+    } }()
+    if self.role != .unspecified {
+      try visitor.visitSingularEnumField(value: self.role, fieldNumber: 2)
+    }
+    if self.isUp != false {
+      try visitor.visitSingularBoolField(value: self.isUp, fieldNumber: 3)
+    }
+    try { if let v = self._repairTime {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 4)
+    } }()
+    if !self.peers.isEmpty {
+      try visitor.visitRepeatedStringField(value: self.peers, fieldNumber: 5)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  static func ==(lhs: WireDatabaseMember, rhs: WireDatabaseMember) -> Bool {
+    if lhs._name != rhs._name {return false}
+    if lhs.role != rhs.role {return false}
+    if lhs.isUp != rhs.isUp {return false}
+    if lhs._repairTime != rhs._repairTime {return false}
+    if lhs.peers != rhs.peers {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension WireDatabaseMember.Role: SwiftProtobuf._ProtoNameProviding {
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{2}\0ROLE_UNSPECIFIED\0\u{1}ROLE_LEADER\0\u{1}ROLE_CANDIDATE\0\u{1}ROLE_INELIGIBLE\0")
 }
 
 nonisolated extension WireClientActivity: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {

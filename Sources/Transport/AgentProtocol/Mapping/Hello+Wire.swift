@@ -64,6 +64,7 @@ extension WireDatabaseDescription: WireReadable {
         // A command that was shortened would do something else.
         if let command = database.startCommand, command.oneLine() == command { startCommand = command }
         if let activity = database.clients { clients = WireClientActivity(activity) }
+        if let own = database.member { member = WireDatabaseMember(own) }
     }
 
     func read() throws(FieldFault) -> DatabaseDescription {
@@ -75,7 +76,44 @@ extension WireDatabaseDescription: WireReadable {
             startCommand: hasStartCommand ? try Field.text(startCommand, "startCommand") : nil
         )
         if hasClients { database.clients = try clients.read() }
+        if hasMember { database.member = try member.read() }
         return database
+    }
+}
+
+extension WireDatabaseMember: WireReadable {
+    init(_ member: DatabaseMember) {
+        self.init()
+        if let text = member.name { name = text.oneLine() }
+        role =
+            switch member.role {
+            case .leader: .leader
+            case .candidate: .candidate
+            case .ineligible: .ineligible
+            case .undeclared: .unspecified
+            }
+        isUp = member.isUp
+        if let time = member.repairTime { repairTime = Google_Protobuf_Duration(time) }
+        peers = member.peers.prefix(DatabaseMember.maxPeers).map { $0.oneLine() }
+    }
+
+    func read() throws(FieldFault) -> DatabaseMember {
+        let known: DatabaseMember.Role =
+            switch role {
+            case .leader: .leader
+            case .candidate: .candidate
+            case .ineligible, .UNRECOGNIZED: .ineligible
+            case .unspecified: .undeclared
+            }
+        return DatabaseMember(
+            name: hasName ? try Field.text(name, "name") : nil,
+            role: known,
+            isUp: isUp,
+            repairTime: hasRepairTime ? try Field.duration(repairTime, "repairTime") : nil,
+            peers: try peers.prefix(DatabaseMember.maxPeers).map { name throws(FieldFault) in
+                try Field.text(name, "peers")
+            }
+        )
     }
 }
 

@@ -174,7 +174,7 @@ extension Cluster {
             outcome: isSeen ? .passed : .failed,
             summary: isSeen ? "200" : "refused",
             took: .milliseconds(20),
-            figures: check.check == "lag" ? figures(of: check.subject) : [:]
+            figures: check.check == "lag" ? figures(of: check.subject, by: agent) : [:]
         )
         if check.uses == "postgres", !unsupervised.contains(region), !databaseClients.contains(agent.id) {
             (observation.isSupervised, observation.serverFault) = (true, serverFaults[region])
@@ -186,9 +186,10 @@ extension Cluster {
         return isSeen && warning.contains(check.check) ? observation.warning("it ends soon") : observation
     }
 
-    private func figures(of region: RegionID) -> [String: Double] {
+    private func figures(of region: RegionID, by agent: SimulatedAgent) -> [String: Double] {
         var figures = logs[region, default: [:]]
         figures[.lag] = gauges[region]
+        figures = agent.log ?? figures
         return Dictionary(uniqueKeysWithValues: figures.map { ($0.key.rawValue, $0.value) })
     }
 }

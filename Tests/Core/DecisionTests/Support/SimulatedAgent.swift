@@ -22,6 +22,8 @@ final class SimulatedAgent {
     /// Why hooks would fail, and the databases of its host.
     var hookDefects: [HookName: String] = [:]
     var databases: [DatabaseDescription] = []
+    /// The figures of its own server, if they are not those of its region.
+    var log: [ReplicationFigure: Double]?
     /// The resources that are low on its host.
     var shortages: [Shortage] = []
     var symptoms: [Symptom] = []

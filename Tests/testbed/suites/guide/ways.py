@@ -45,6 +45,7 @@ WAYS = {
     "deploy/bench limits": "deploy/lab down; {} --runs 1",
     "deploy/bench listing": "deploy/lab down; {} --backups 10 --runs 1",
     "deploy/bench overload": "deploy/lab down; {} --seconds 10 --load 4",
+    "deploy/bench patroni": "deploy/lab down; {} --runs 1",
     "deploy/bench postgres --against": "deploy/lab down; {} --runs 1",
     "deploy/bench recovery": "deploy/lab down; {} --size 50",
     "deploy/bench restore": "deploy/lab down; {} --size 50 --runs 1",
@@ -107,6 +108,7 @@ WAYS_WITH_FAULTS = {
 TUTORIALS = [f"deploy/guide/start/{name}.md" for name in ("backups", "restore-drill", "monitor", "failover")]
 
 KUBERNETES = "deploy/kubernetes does it, on three clusters"
+PATRONI = "deploy/dev/suite patroni does it, with two Patroni clusters"
 UPGRADE = "deploy/dev/suite upgrade does it, on hosts with systemd"
 STANDALONE = "deploy/end-to-end --standalone does it; in the laboratory, a cluster guards the application"
 #: Why others are not run, by how they begin. `deploy/dev/suite commands` compares their words with the program all the same.
@@ -119,6 +121,9 @@ NOT_RUN = {
     "deploy/lab test": "deploy/dev/prove runs all scenarios",
     "holdfast add-application": "deploy/dev/suite applications does it, on hosts with systemd",
     "holdfast remove-application": "deploy/dev/suite applications does it, on hosts with systemd",
+    "holdfast init acme --application shop --patroni": PATRONI,
+    "holdfast deploy": PATRONI,
+    "holdfast drill run shop failover": PATRONI,
     "holdfast add-controllers": "deploy/package.d/test does it, on hosts with systemd",
     "holdfast check": "deploy/package.d/test does it, on hosts that holdfast init has set up",
     "holdfast break-glass": "two_operators_break_the_glass_without_a_majority does it, with a controller that is stopped",

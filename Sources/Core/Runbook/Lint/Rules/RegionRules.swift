@@ -33,6 +33,8 @@ struct RoleRule: LintRule {
 /// A region without agents can neither be monitored nor fenced. Most often its name is misspelt.
 struct RegionWithoutAgentsRule: LintRule {
     func findings(in context: LintContext) -> [Finding] {
+        // Such a plan only reserves the lease, for agents that are about to start.
+        guard !context.plan.isWatchOnly || !context.plan.checks.isEmpty else { return [] }
         let named = Set(context.plan.regions.map(\.id))
         let others = Set((context.facts.agents ?? []).map(\.region)).subtracting(named).map(\.rawValue).sorted()
         let fewest = context.plan.movesAutomatically ? AutomaticRule.minAgents : 1

@@ -1,0 +1,118 @@
+import Domain
+import Driver
+import Ports
+import PostgreSQL
+
+/// Turns a standby cluster into a primary cluster. Any member can do it, and the leader may change meanwhile.
+struct PatroniPromotion: DatabaseWork {
+    let member: PatroniMember
+    /// The connection string of this host's server.
+    let place: String
+    let context: StepContext
+    /// The end of the source's WAL, in a planned move.
+    let end: LogPosition?
+    let address: String?
+
+    func run() async throws {
+        var shortSince: ContinuousClock.Instant?
+        try await context.poll(.server) { () async throws(PortError) -> Polled<Void> in
+            let configuration: PatroniConfiguration = try await member.api.configuration()
+            try configuration.requireChangeable(by: context)
+            guard let leader = try await member.api.members().leader else {
+                return .pending("waiting for Patroni to elect a leader")
+            }
+            let place: String = try place(of: leader)
+            let state: ReplicationState = try probe(place, of: leader)
+            if configuration.isStandbyCluster {
+                if case .standby(let standby) = state, let lack = shortfall(of: standby, leader) {
+                    shortSince = shortSince ?? .now
+                    if end == nil, .now - (shortSince ?? .now) > Self.maxCatchUp { throw refusal(lack, leader) }
+                    return .pending("waiting: \(lack)")
+                }
+                try await member.api.patch(configuration.promotion(of: member.definition, by: context), at: leader)
+                context.print("asked Patroni to promote \(leader.name)")
+            } else if case .primary = state, !acceptsPrimary(configuration) {
+                throw PortError(
+                    .rejected,
+                    "\(leader.name) is not a standby, and may lack the source's writes: rejoin it first"
+                )
+            }
+            // Clients are waiting, and the store need not be read for this.
+            let primary: ReplicationState.Primary? = try? await context.poll(.urgent, within: .seconds(2)) {
+                () async throws(PortError) -> Polled<ReplicationState.Primary> in
+                writablePrimary(at: place).map { .done($0) } ?? .pending("")
+            }
+            // After a rollback, a primary may be one whose demotion is still under way.
+            if case .primary = state, configuration.isStandbyCluster { return .pending("") }
+            guard let primary else { return .pending("waiting for Patroni to promote \(leader.name)") }
+            return .done(report(primary, leader))
+        }
+    }
+
+    func isDone() async -> Bool? {
+        await context.inspect {
+            let configuration: PatroniConfiguration = try await member.api.configuration()
+            guard !configuration.isStandbyCluster, acceptsPrimary(configuration),
+                let leader = try await member.api.members().leader,
+                let primary = writablePrimary(at: try place(of: leader))
+            else { return false }
+            report(primary, leader)
+            return true
+        }
+    }
+
+    private func acceptsPrimary(_ configuration: PatroniConfiguration) -> Bool {
+        context.origin.map { $0.isRollback || configuration.wasPromoted(in: $0.epoch) } ?? true
+    }
+
+    private func place(of leader: PatroniAPI.Member) throws(PortError) -> String {
+        leader.name == member.name ? place : try member.login(to: leader).text
+    }
+
+    private func probe(_ place: String, of leader: PatroniAPI.Member) throws(PortError) -> ReplicationState {
+        do throws(PostgresFailure) { return try ReplicationState(of: place, within: PatroniMember.timeLimit) } catch {
+            throw PortError(error, of: leader.name)
+        }
+    }
+
+    private func writablePrimary(at place: String) -> ReplicationState.Primary? {
+        guard (try? ServerState(of: place, writes: true, within: PatroniMember.timeLimit))?.writing != nil,
+            case .primary(let primary)? = try? ReplicationState(of: place, within: PatroniMember.timeLimit)
+        else { return nil }
+        return primary
+    }
+
+    /// What the leader lacks of the source's last write, or of what the gates have judged; `nil` if nothing.
+    private func shortfall(of standby: ReplicationState.Standby, _ leader: PatroniAPI.Member) -> String? {
+        let judged: LogPosition? = context.settings[DatabaseMember.judgedPosition].flatMap { LogPosition($0) }
+        if let timeline = context.settings[DatabaseMember.judgedTimeline].flatMap({ Int($0) }),
+            let own = standby.timeline, own < timeline, end == nil
+        {
+            return "\(leader.name) is on timeline \(own), and the move was judged on timeline \(timeline)"
+        }
+        guard let needed = end ?? judged else { return nil }
+        let missing: UInt64 = (standby.received ?? LogPosition(bytes: 0)).gap(to: needed)
+        return missing == 0 ? nil : "\(leader.name) lacks \(missing) bytes of the WAL up to \(needed)"
+    }
+
+    private func refusal(_ lack: String, _ leader: PatroniAPI.Member) -> PortError {
+        PortError(
+            .rejected,
+            "the cluster is not promoted: \(lack), so more would be lost than announced. Bring back its former leader, or give "
+                + "those writes up: run holdfast-agent database promote \(context.subject) on \(leader.host), and skip this step"
+        )
+    }
+
+    private func report(_ primary: ReplicationState.Primary, _ leader: PatroniAPI.Member) {
+        context.output("received", primary.fork)
+        context.output("timeline", primary.timeline)
+        context.output("lsn", primary.end)
+        context.output("address", address)
+        context.print(
+            "\(leader.name) takes writes\(primary.timeline.map { " on timeline \($0)" } ?? ""), WAL at \(primary.end)"
+        )
+    }
+
+    /// A new leader may still be reading WAL from its disk or an archive.
+    private static let maxCatchUp: Duration = .seconds(10)
+}
