@@ -32,6 +32,9 @@ package protocol DatabaseDriver: Sendable {
     /// Whether the database accepts writes now, as shown by a test write.
     func describe(for application: ApplicationID?) async -> DatabaseDescription
 
+    /// Whether, by the last description, a cluster manager has chosen another server than this one to take writes.
+    var isStandingBy: Bool { get }
+
     /// What `holdfast-agent --check` reports about the database. Changes nothing.
     ///
     /// - Parameter hostHasFence: whether this host has a fence, which may be what refuses a connection.
@@ -51,6 +54,7 @@ package protocol DatabaseDriver: Sendable {
 }
 
 extension DatabaseDriver {
+    package var isStandingBy: Bool { false }
     package func warnings() async -> [DatabaseAction: String] { [:] }
 }
 

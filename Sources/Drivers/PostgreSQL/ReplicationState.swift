@@ -12,6 +12,8 @@ package enum ReplicationState: Hashable, Sendable {
         package var timeline: Int?
         /// Where it left its source's timeline; `nil` if it was restarted since, or was never a standby.
         package var fork: LogPosition?
+        /// What it had received by then, which may end inside a record.
+        package var received: LogPosition?
         /// How many standbys stream from it.
         package var standbys: Int
         /// How many transactions have ever written to it.
@@ -202,6 +204,7 @@ extension ReplicationState.Primary {
         // The first eight digits of a segment's name (PostgreSQL 15, 70.2.4).
         timeline = row.text("segment").flatMap { Int($0.prefix(8), radix: 16) }
         fork = row.position("fork")
+        received = fork == nil ? nil : row.position("received")
         standbys = row.integer("standbys") ?? 0
         transactions = row.number("transactions")
         isSynchronous = row.flag("synchronous")

@@ -71,7 +71,8 @@ package struct AgentCapabilities: Sendable {
             return ScheduledBackup(
                 schedule: TakeSchedule(name, take, places: places, in: file.fencing.directories),
                 command: builtinActions.command(["backup", "take", name.rawValue, "--if-due"]),
-                isCompose: backup.compose != nil
+                isCompose: backup.compose != nil,
+                source: backup.restore?.replaces
             )
         }
         resourceMonitor = ResourceMonitor(of: file.fencing.directories, databases: databases, environment: environment)

@@ -38,7 +38,10 @@ package actor BackupScheduler {
                     let holder: LeaseHolderStatus? = backup.schedule.definition.application.flatMap(leaseHolder)
                     if let holder { recordActivation(of: holder, in: current.roleResources.directories) }
                     guard busy.insert(backup.schedule.name).inserted else { continue }
-                    group.addTask { await self.attend(to: backup, isDeposed: holder?.isDeposed == true) }
+                    let isStandingBy: Bool = backup.source.map(current.checks.isStandingBy) == true
+                    group.addTask {
+                        await self.attend(to: backup, isDeposed: holder?.isDeposed == true, isStandingBy: isStandingBy)
+                    }
                 }
             }
         }
@@ -60,13 +63,14 @@ package actor BackupScheduler {
         activations[holder.application] = holder.epoch
     }
 
-    private func attend(to backup: ScheduledBackup, isDeposed: Bool) async {
+    /// Backups follow the leader of a region's database, so the failure of a former leader no longer counts.
+    private func attend(to backup: ScheduledBackup, isDeposed: Bool, isStandingBy: Bool) async {
         let schedule: TakeSchedule = backup.schedule
         defer { busy.remove(schedule.name) }
         let isNew: Bool = attended[schedule.name] != schedule.places
         let isDue: Bool = await DedicatedThread.run {
-            if isDeposed { try? schedule.forgetFailure() }
-            return schedule.isDue(at: SystemTime().wall, comparingPlaces: isNew)
+            if isDeposed || isStandingBy { try? schedule.forgetFailure() }
+            return !isStandingBy && schedule.isDue(at: SystemTime().wall, comparingPlaces: isNew)
         }
         guard isDue else { return }
         do throws(PortError) {
@@ -88,6 +92,8 @@ package struct ScheduledBackup: Sendable {
     package let schedule: TakeSchedule
     let command: [String]
     package var isCompose: Bool = false
+    /// The database that it is taken from.
+    var source: DatabaseName?
 
     /// Leaves the agent's systemd unit if it can, because no nice value offsets that unit's `CPUWeight`. systemd then no
     /// longer kills it with the agent, so the kernel must.

@@ -144,6 +144,9 @@ package struct LocalCheckRunner: CheckRunner {
         await databases[name]?.describe(for: application) ?? DatabaseDescription(name: name, application: application)
     }
 
+    /// Whether another member of the region's database takes its writes.
+    package func isStandingBy(_ name: DatabaseName) -> Bool { databases[name]?.isStandingBy == true }
+
     /// The problems of a database's workload. It may take seconds.
     package func symptoms(of name: DatabaseName, checkIsFailing: Bool, quotesLogs: Bool, clients: ClientProbe) async
         -> [Symptom]

@@ -59,26 +59,27 @@ import Testing
         _ body: ((StepContext) async throws -> Void) async throws -> Void
     ) async throws {
         let configuration = #"{"standby_cluster": {"host": "east", "restore_command": "fetch"}\#(more)}"#
-        try await Background.with([python, "-c", Self.standIn, scratch.file("patches"), server.place(), configuration])
-        { api in
-            let port = try #require(await api.line("listening")?.split(separator: " ").last)
-            let file =
-                "{name: one, postgresql: {data_dir: \(server.directory)}, restapi: {listen: '127.0.0.1:\(port)', auth: 'a:b'}}"
-            try scratch.write("patroni.yml", file)
-            var patroni = PatroniDefinition(
-                config: ConfiguredPath(scratch.file("patroni.yml")),
-                source: .init(hosts: ["east"], port: nil),
-                user: "postgres"
-            )
-            patroni.source.slot = "other"
-            let database = ConfiguredDatabase(
-                DatabaseDefinition(dsnVariable: "DSN"),
-                named: "main",
-                environment: ["DSN": server.place()]
-            )
-            let driver = PatroniPostgres(database, on: patroni, over: WebClient())
-            try await body { try await driver.work(.promote(after: nil), for: $0).run() }
-        }
+        let arguments = ["-c", Self.standIn, scratch.file("patches"), server.place(), configuration]
+        let api = try ServerProcess(python, arguments, log: URL(filePath: scratch.file("log")))
+        defer { api.stop() }
+        try #require(await eventually { scratch.text("log")?.hasSuffix("\n") == true })
+        let port = try #require(scratch.text("log")?.split(whereSeparator: \.isWhitespace).last)
+        let file =
+            "{name: one, postgresql: {data_dir: \(server.directory)}, restapi: {listen: '127.0.0.1:\(port)', auth: 'a:b'}}"
+        try scratch.write("patroni.yml", file)
+        var patroni = PatroniDefinition(
+            config: ConfiguredPath(scratch.file("patroni.yml")),
+            source: .init(hosts: ["east"], port: nil),
+            user: "postgres"
+        )
+        patroni.source.slot = "other"
+        let database = ConfiguredDatabase(
+            DatabaseDefinition(dsnVariable: "DSN"),
+            named: "main",
+            environment: ["DSN": server.place()]
+        )
+        let driver = PatroniPostgres(database, on: patroni, over: WebClient())
+        try await body { try await driver.work(.promote(after: nil), for: $0).run() }
     }
 
     private var patches: @Sendable () -> String? { { [scratch] in scratch.text("patches") } }
@@ -89,6 +90,24 @@ import Testing
         #expect(patch["slots"] == ["other": ["type": "physical"]])
         #expect(patch["holdfast"]?["standby_cluster"] == ["restore_command": "fetch"])
         #expect(try ServerState(of: server.place(), writes: true, within: .seconds(30)).writing != nil)
+    }
+
+    @Test func aSuccessorThatWasPromotedWithLessWALFailsTheStep() async throws {
+        try await withPromotion { promote in
+            let variables = [
+                "HOLDFAST_EXECUTION": "app-7", "HOLDFAST_APPLICATION": "app", "HOLDFAST_EPOCH": "2",
+                "HOLDFAST_STEP": "promote",
+            ]
+            try await promote(StepContext("main", environment: variables) { _ in })
+            let failure = await #expect(throws: PortError.self) {
+                try await promote(
+                    StepContext("main", settings: [DatabaseMember.judgedPosition: "FF/0"], environment: variables) {
+                        _ in
+                    }
+                )
+            }
+            #expect(failure?.message.contains("more is lost than announced") == true)
+        }
     }
 
     @Test(

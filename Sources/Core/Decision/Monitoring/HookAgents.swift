@@ -13,8 +13,10 @@ extension Monitoring {
         let isForOthers = { (agent: AgentView) in !agent.guarded.isEmpty && !agent.guarded.contains(application) }
         // Steps on a database or its backups belong on the member that leads.
         let ignored: [Bystanders] = plan.regions.map { bystanders(in: $0.id, plan) }
-        let isLast = { (agent: AgentView) in isForOthers(agent) || ignored.contains { $0.contains(agent.id) } }
-        let own: [HookAgent] = (agents.filter { !isLast($0) } + agents.filter(isLast)).map { agent in
+        let rank = { (agent: AgentView) -> Int in
+            isForOthers(agent) ? 2 : ignored.contains { $0.contains(agent.id) } ? 1 : 0
+        }
+        let own: [HookAgent] = agents.sorted { rank($0) < rank($1) }.map { agent in
             HookAgent(
                 id: agent.id,
                 region: agent.region,

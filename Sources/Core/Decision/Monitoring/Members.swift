@@ -106,14 +106,14 @@ extension Monitoring {
         }
     }
 
-    /// The most WAL that a leader of the target is known to have of the source's lineage. The gates have judged the move
-    /// by that, so a member with less must not be promoted in its place.
+    /// The most WAL that a member of the target is known to have of the source's lineage. The gates may have judged the
+    /// move by that member, so one with less must not be promoted in its place.
     func judgedLog(of database: DatabaseName, for move: ExecutionHeader, _ state: ApplicationState) -> ReceivedLog? {
-        let leaders: [AgentView] = members(of: database, in: move.target, state.plan)
-            .filter { $0.member.role == .leader }.map(\.agent)
+        let all: [ObservedMember] = members(of: database, in: move.target, state.plan)
+        let managed: [AgentView] = all.filter(\.member.isManaged).map(\.agent)
         return state.plan.gauges(of: database.rawValue).flatMap { gauge -> [ReceivedLog] in
             guard let source = state.lineages[move.source]?[gauge.check] else { return [] }
-            return leaders.filter { $0.replication.followed[gauge].map { $0.difference(from: source) == nil } == true }
+            return managed.filter { $0.replication.followed[gauge].map { $0.difference(from: source) == nil } == true }
                 .compactMap { $0.replication.received[gauge] }
         }.max { $0.position < $1.position }
     }

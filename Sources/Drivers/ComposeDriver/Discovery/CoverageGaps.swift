@@ -38,7 +38,7 @@ struct CoverageGap: Hashable, Sendable {
             case .image:
                 (
                     "the image \(place), so a recovery needs its registry",
-                    "build or pull it anew, and recreate \(service)"
+                    "build or pull it again, and recreate \(service)"
                 )
             case .mount: ("\(place) of \(service), a mount of an unknown type", "back it up separately")
             case .setting: ("the setting \(place) of \(service), without which drills run it", "test it yourself")

@@ -23,6 +23,7 @@ struct PatroniAPI: Sendable {
         let port: UInt16
         let isLeader: Bool
         let isSynchronous: Bool
+        let isRunning: Bool
         /// It is not tagged to stay out of elections.
         let mayLead: Bool
 
@@ -33,6 +34,7 @@ struct PatroniAPI: Sendable {
             (host, port) = (json["host"]?.string ?? "", json["port"]?.int.flatMap { UInt16(exactly: $0) } ?? 5432)
             isLeader = role == "leader" || role == "standby_leader"
             isSynchronous = role == "sync_standby" || role == "quorum_standby"
+            isRunning = ["running", "streaming", "in archive recovery"].contains(json["state"]?.string)
             mayLead = tags?["nofailover"] != true && tags?["failover_priority"]?.int ?? 1 > 0
         }
     }
@@ -42,6 +44,8 @@ struct PatroniAPI: Sendable {
         /// Such as `running`, `starting` or `creating replica`; `unknown` if Patroni cannot query its server.
         let state: String
         let isLeader: Bool
+        /// Whether any member holds the leader's lock.
+        let isLocked: Bool
         let isPaused: Bool
         let replayed: LogPosition?
         /// When it last reached the cluster's store.
@@ -51,7 +55,8 @@ struct PatroniAPI: Sendable {
         fileprivate init(_ json: JSON) {
             state = json["state"]?.string ?? "unknown"
             let leads: Bool = ["master", "primary", "standby_leader"].contains(json["role"]?.string)
-            isLeader = leads && json["cluster_unlocked"] != true
+            isLocked = json["cluster_unlocked"] != true
+            isLeader = leads && isLocked
             isPaused = json["pause"] == true
             replayed = json["xlog"]?["replayed_location"]?.int.map { LogPosition(bytes: UInt64(clamping: $0)) }
             storeSeenAt = json["dcs_last_seen"]?.int.map { Timestamp(milliseconds: Int64(UInt32(clamping: $0)) * 1000) }

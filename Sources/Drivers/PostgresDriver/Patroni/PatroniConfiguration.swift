@@ -27,6 +27,8 @@ struct PatroniConfiguration: Sendable {
     var sourceSlot: String? { json["standby_cluster"]?["primary_slot_name"]?.string }
     var usesSlots: Bool { json["postgresql"]?["use_slots"] != false }
     var isSynchronous: Bool { ![nil, false, "off", "false", .null].contains(json["synchronous_mode"]) }
+    /// Whether a primary without a replica commits nothing.
+    var isStrict: Bool { isSynchronous && json["synchronous_mode_strict"] == true }
     /// `nil` unless Patroni writes pg_hba.conf from this configuration.
     var accessRules: [JSON]? { json["postgresql"]?["pg_hba"]?.elements }
 

@@ -60,6 +60,7 @@ struct PatroniDemotion: DatabaseWork {
         try await context.retrying(pace: .server) { () async throws(PortError) in
             try await requireLeading()
             let configuration: PatroniConfiguration = try await changeableConfiguration()
+            try member.requireInactive(in: context.directories)
             try await member.api.patch(
                 configuration.demotion(to: member.definition.source, rewinds: true, at: own.end, by: context)
             )

@@ -53,8 +53,11 @@ package struct PatroniPostgres: SQLCheckedDriver {
         var description: DatabaseDescription = await sql.describe(for: application)
         await sampled
         description.member = sampler.member(isUp: description.member?.isUp == true)
+        sampler.isStandingBy = description.member?.role != .leader && description.takesWrites != true
         return description
     }
+
+    package var isStandingBy: Bool { sampler.isStandingBy }
 
     // MARK: Preflight
 

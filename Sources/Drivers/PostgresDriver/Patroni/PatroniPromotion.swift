@@ -45,6 +45,7 @@ struct PatroniPromotion: DatabaseWork {
             // After a rollback, a primary may be one whose demotion is still under way.
             if case .primary = state, configuration.isStandbyCluster { return .pending("") }
             guard let primary else { return .pending("waiting for Patroni to promote \(leader.name)") }
+            try requireComplete(primary, leader)
             return .done(report(primary, leader))
         }
     }
@@ -56,6 +57,7 @@ struct PatroniPromotion: DatabaseWork {
                 let leader = try await member.api.members().leader,
                 let primary = writablePrimary(at: try place(of: leader))
             else { return false }
+            try requireComplete(primary, leader)
             report(primary, leader)
             return true
         }
@@ -82,15 +84,29 @@ struct PatroniPromotion: DatabaseWork {
         return primary
     }
 
-    /// What the leader lacks of the source's last write, or of what the gates have judged; `nil` if nothing.
+    /// The end of the source's WAL, or else what the gates have judged.
+    private var needed: LogPosition? {
+        end ?? context.settings[DatabaseMember.judgedPosition].flatMap { LogPosition($0) }
+    }
+
+    /// If the leader is lost just after the request, Patroni promotes its successor unasked.
+    private func requireComplete(_ primary: ReplicationState.Primary, _ leader: PatroniAPI.Member) throws(PortError) {
+        guard context.origin?.isRollback != true, let needed, let own = primary.received, own < needed else { return }
+        throw PortError(
+            .rejected,
+            "Patroni has promoted \(leader.name), which lacks \(own.gap(to: needed)) bytes of the WAL up to \(needed), so more "
+                + "is lost than announced. Its former leader has them: save that data directory before its Patroni starts, and then skip this step"
+        )
+    }
+
+    /// What the leader lacks of the needed WAL; `nil` if nothing.
     private func shortfall(of standby: ReplicationState.Standby, _ leader: PatroniAPI.Member) -> String? {
-        let judged: LogPosition? = context.settings[DatabaseMember.judgedPosition].flatMap { LogPosition($0) }
         if let timeline = context.settings[DatabaseMember.judgedTimeline].flatMap({ Int($0) }),
             let own = standby.timeline, own < timeline, end == nil
         {
             return "\(leader.name) is on timeline \(own), and the move was judged on timeline \(timeline)"
         }
-        guard let needed = end ?? judged else { return nil }
+        guard let needed else { return nil }
         let missing: UInt64 = (standby.received ?? LogPosition(bytes: 0)).gap(to: needed)
         return missing == 0 ? nil : "\(leader.name) lacks \(missing) bytes of the WAL up to \(needed)"
     }

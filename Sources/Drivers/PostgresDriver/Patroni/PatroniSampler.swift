@@ -20,6 +20,7 @@ final class PatroniSampler: Sendable {
         var clusterDueAt: Instant = .boot
         var refusals: [String] = []
         var loginsDueAt: Instant = .boot
+        var isStandingBy: Bool = true
     }
 
     private let definition: PatroniDefinition
@@ -76,6 +77,12 @@ final class PatroniSampler: Sendable {
 
     // MARK: Results
 
+    /// See ``DatabaseDriver/isStandingBy``.
+    var isStandingBy: Bool {
+        get { state.withLock { $0.isStandingBy } }
+        set { state.withLock { $0.isStandingBy = newValue } }
+    }
+
     /// One late answer must not end the wait for an election.
     private func current(in state: State) -> PatroniAPI.Status? {
         state.status.flatMap { state.failure == nil || clock.instant - $0.at < .seconds(8) ? $0.value : nil }
@@ -94,7 +101,8 @@ final class PatroniSampler: Sendable {
             let own: PatroniAPI.Member? = state.members.first { $0.name == state.name }
             let mayAct: Bool = !status.isPaused && reachesStore(status, configuration)
             member.peers = state.members.filter { $0.mayLead && $0 != own }.map(\.name).sorted()
-            if status.isLeader {
+            // A crashed leader keeps its lock while Patroni restarts it as a replica.
+            if status.isLeader || !isUp && status.isLocked && own?.isLeader == true {
                 member.role = .leader
                 member.repairTime =
                     mayAct ? configuration.electionTime + (isUp ? .zero : configuration.startTimeout) : nil
@@ -136,6 +144,13 @@ final class PatroniSampler: Sendable {
                 )
             }
             guard let configuration = state.configuration else { return found }
+            if configuration.isStandbyCluster, configuration.isStrict, state.members.contains(where: \.isLeader),
+                !state.members.contains(where: { !$0.isLeader && $0.isRunning })
+            {
+                let evidence: String =
+                    "would commit nothing once promoted: it has synchronous_mode_strict, and no replica"
+                found.append(finding("synchronous_mode_strict", evidence, remedy: "start a replica there"))
+            }
             if !reachesStore(status, configuration) {
                 let evidence: String = "cannot change its role, because Patroni does not reach its store"
                 found.append(finding("dcs", evidence, remedy: "repair Patroni's etcd, Consul or ZooKeeper"))

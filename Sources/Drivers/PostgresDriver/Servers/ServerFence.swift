@@ -121,7 +121,7 @@ package actor ServerFence {
             await lift(isInEffect: survey?.fencesClients == true)
         }
         guard let survey else { return gaps }
-        await anchor(survey)
+        await anchor(survey, isFenced: isFenced())
         guard anchored.load(ordering: .relaxed) else { return gaps }
         if survey.hasWatchdog {
             watchdog = Chore()
@@ -167,8 +167,9 @@ package actor ServerFence {
             "admit the superuser \(owner) by the Unix socket, with local all \(owner) peer in pg_hba.conf (\(error.message))"
     }
 
-    /// Names a permission file that the server can read, once there is a permission.
-    private func anchor(_ survey: ServerSurvey) async {
+    /// Names a permission file that the server can read, once there is a permission. Patroni may replace a member's data
+    /// at any time and then elect it, so a member does not wait for that.
+    private func anchor(_ survey: ServerSurvey, isFenced: Bool) async {
         if let known = place, permission.hasFailed(at: known) { place = nil }
         if place == nil, clock.instant >= setup.dueAt {
             do throws(PortError) {
@@ -177,7 +178,7 @@ package actor ServerFence {
             } catch { setup.fail(error.message, at: clock.instant) }
         }
         let named: String? = await files.anchoredPath
-        guard permission.isOpen, named != place?.path else { return }
+        guard named != place?.path, permission.isOpen || isFenced && superuser() != nil else { return }
         do throws(PortError) {
             if let place {
                 try await files.replace(files.anchor, with: place.path)

@@ -666,6 +666,18 @@ extension DocComments {
         LossEstimate.since For a rollback: when the application left the old primary, which has nothing from after that.
         LossEstimate.Origin Where the standby's data come from.
         LossEstimate.Origin/backup No standby replicates from the source: the data must be restored.
+        MemberView One of the servers that hold a region's copy of a database.
+        MemberView.database The database, by its name in the plan.
+        MemberView.name Its name in the cluster manager, or else that of its agent.
+        MemberView.agent The agent on its host.
+        MemberView.state What it does now.
+        MemberView.State What a member does, as far as its agent reports.
+        MemberView.State/primary
+        MemberView.State/standbyLeader It leads a standby cluster, and would be promoted.
+        MemberView.State/replica
+        MemberView.State/stalled It is a replica that receives no WAL.
+        MemberView.State/down Its server does not answer.
+        MemberView.State/unknown Its agent does not report.
         MoveView The result of a move, or of its dry run.
         MoveView.isDryRun Whether it was only evaluated.
         MoveView.denials Why it may not begin; empty if it may.
@@ -1001,6 +1013,7 @@ extension DocComments {
         RegionView.failingChecks Its own checks that are down, whether they count for its verdict or not.
         RegionView.isDormant `true` for a cold region that is not built; its verdict is only about its agents.
         RegionView.isUnchecked `true` if it can serve, but no check has a current result on the application there, so that its verdict is only about its agents; otherwise absent.
+        RegionView.members The servers of its databases that have several, or a cluster manager; absent for none.
         Remedy What an operator does about a problem.
         Remedy.command The command line; absent where no single command does it.
         Remedy.host The agent on whose host the command runs; absent for wherever `holdfast` is set up.

@@ -1,5 +1,6 @@
 """What must hold between two Patroni clusters. Every claim begins and ends with a ready cluster."""
 
+import re
 import time
 from collections.abc import Callable
 from dataclasses import dataclass
@@ -46,14 +47,14 @@ def a_database_without_a_page_is_watched_and_then_guarded(world: Guarded) -> Non
     world.init("--watch-only").must_be(DONE)
     world.holdfast("deploy").must_be(DONE, "is watched")
     expect(world.sql(world.leader(world.east), "SELECT to_regrole('holdfast')") == "", "watching changes nothing")
-    world.holdfast("remove-application shop --reason guard --yes").must_be(DONE)
+    world.holdfast("remove-application shop --reason guard").must_be(DONE)
     world.holdfast(f"add-application shop --patroni --active {world.east.name} --reason guard").must_be(DONE)
     expect_adopted(world, before, began)
 
 
 def the_failover_drill_passes(world: Guarded) -> None:
     began: float = time.monotonic()
-    world.holdfast("drill run shop failover --yes").must_be(DONE)
+    world.holdfast("drill run shop failover").must_be(DONE)
     world.served(world.other(world.active))
     world.wait("the drill's return", lambda: world.status["activeRegion"] == world.active.name)
     world.settle()
@@ -119,7 +120,7 @@ def a_stalled_target_is_refused_before_writes_stop(world: Guarded) -> None:
     receiver: str = world.sql(target, "SELECT pid FROM pg_stat_wal_receiver")
     epoch: Any = world.status["epoch"]
     target.do(f"kill -STOP {receiver}")
-    answer = world.holdfast("switchover shop --reason stalled --yes")
+    answer = world.holdfast("switchover shop --reason stalled")
     target.do(f"kill -CONT {receiver}")
     expect(answer.code != DONE and world.status["epoch"] == epoch, f"the move is refused: {answer.text}{answer.error}")
     world.settle()
@@ -133,7 +134,7 @@ def backups_follow_the_leader_and_can_be_restored(world: Guarded) -> None:
     world.leader(region).do("holdfast-agent backup take main")
     world.holdfast("drill run shop weekly").must_be(DONE)
     world.sql(world.leader(region), "DROP TABLE prices", "shop")
-    world.holdfast("run shop restore --input to=latest --reason dropped --yes").must_be(DONE)
+    world.holdfast("run shop restore --input to=latest --reason dropped").must_be(DONE)
     world.settle()
     for host in world.servers:
         world.wait(f"the restored table on {host.label}", lambda host=host: world.sql(host, "SELECT to_regclass('prices')", "shop"))
@@ -181,7 +182,7 @@ def lose_the_region(world: Guarded, disaster: Disaster) -> None:
     arrange_timelines(world, old, disaster.timeline)
     world.wait("the old region's reports", world.advice)
     for command in "failover", "switchover", "failback":
-        world.holdfast(f"{command} shop --reason early --yes").must_be(REFUSED)
+        world.holdfast(f"{command} shop --reason early").must_be(REFUSED)
     unsaved: set[str] = {order.id for order in lost} - set(world.rejoin())
     expect(not unsaved, f"the rejoin saves every lost order: {sorted(unsaved)[:3]}")
     world.settle()
@@ -191,7 +192,9 @@ def lose_the_region(world: Guarded, disaster: Disaster) -> None:
 
 
 def announced_loss(world: Guarded) -> float:
-    return 1e9
+    """In seconds, of the latest failover."""
+    said: str = re.findall(r"moves to \S+ and loses at most ([^(]+) of writes", world.holdfast("journal tail -n 300", False).text)[-1]
+    return sum(float(number) * {"m": 60, "s": 1, "ms": 0.001}[unit] for number, unit in re.findall(r"([\d.]+)(ms|m|s)", said))
 
 
 def arrange_timelines(world: Guarded, old: Region, relation: str) -> None:
@@ -204,6 +207,7 @@ def arrange_timelines(world: Guarded, old: Region, relation: str) -> None:
 def lost_regions_rejoin_and_take_over_again(world: Guarded, rounds: int) -> None:
     world.allow_repeated_failovers()
     world.holdfast("plan apply acme/shop.yaml --reason rounds").must_be(DONE)
+    world.settle()
     for number in range(rounds):
         lose_the_region(world, DISASTERS[number % len(DISASTERS)])
 

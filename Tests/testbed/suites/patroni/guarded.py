@@ -76,7 +76,7 @@ class Guarded(Production):
     def move(self, command: str = "switchover") -> float:
         """A planned move, which must lose nothing. Returns how long writes paused."""
         began: float = time.monotonic()
-        self.holdfast(f"{command} shop --reason planned --yes").must_be(DONE)
+        self.holdfast(f"{command} shop --reason planned").must_be(DONE)
         self.active = self.other(self.active)
         self.settle()
         expect(not self.missing(self.active, began), "a planned move loses nothing")

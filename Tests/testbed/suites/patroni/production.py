@@ -26,6 +26,7 @@ ENVIRONMENT: Path = Path("/usr/lib/postgresql/patroni")
 VERSIONS: dict[str, str] = {"3.0": "/usr/bin/patroni", "4.1": f"{ENVIRONMENT}/bin/python3 {ENVIRONMENT}/bin/patroni"}
 PROGRAMS: str = "/usr/lib/postgresql/15/bin"
 DATA: str = "/var/lib/postgresql/data"
+SETTINGS: str = "/etc/postgresql/15/shop"
 #: In seconds: several of Patroni's elections.
 PATIENCE: int = 180
 DIRECT: urllib.request.OpenerDirector = urllib.request.build_opener(urllib.request.ProxyHandler({}))
@@ -119,7 +120,7 @@ class Production:
         host.serve("etcd", f"/usr/bin/etcd --name {host.label} --data-dir /var/lib/etcd --initial-cluster {peers} {urls}")
 
     def configure(self, host: NamespaceHost) -> None:
-        """Patroni 3.0 reaches its server by TCP, as by default, and 4.1 by the Unix socket."""
+        """Patroni 3.0 reaches its server by TCP, as by default, and has Debian's layout. 4.1 uses the Unix socket."""
         uses_socket: bool = self.version != "3.0"
         rules: list[str] = [f"{place} scram-sha-256" for database in ("all", "replication")
                             for place in (f"local {database} postgres,replicator", f"host {database} all all")]
@@ -134,6 +135,7 @@ class Production:
             "bootstrap": {"dcs": dynamic, "initdb": ["data-checksums", "no-sync"]}, "watchdog": {"mode": "off"},
             "postgresql": {
                 "listen": "0.0.0.0:5432", "connect_address": f"{host.address}:5432", "bin_dir": PROGRAMS, "data_dir": DATA,
+                "config_dir": DATA if uses_socket else SETTINGS,
                 "pgpass": "/var/lib/postgresql/pgpass", "use_unix_socket": uses_socket, "use_unix_socket_repl": uses_socket,
                 "basebackup": {"checkpoint": "fast"}, "parameters": {"unix_socket_directories": "/run/postgresql"},
                 "authentication": {"superuser": {"username": "postgres", "password": "super"},
@@ -141,7 +143,9 @@ class Production:
         host.write("/etc/pgbouncer.ini", PGBOUNCER)
         for unit, command in ("patroni", f"{VERSIONS[self.version]} /etc/patroni.yml"), ("pgbouncer", "/usr/sbin/pgbouncer /etc/pgbouncer.ini"):
             host.write(f"/etc/systemd/system/{unit}.service", f"User=postgres\nExecStart={command}\n")
-        host.do("install -d -o postgres /var/lib/postgresql && systemctl enable patroni pgbouncer")
+        for name in "postgresql.conf", "pg_hba.conf", "pg_ident.conf":
+            host.write(f"{SETTINGS}/{name}", "local all postgres peer\n" if name == "pg_hba.conf" else "")
+        host.do(f"install -d -o postgres /var/lib/postgresql && chown -R postgres {SETTINGS} && systemctl enable patroni pgbouncer")
 
     def start_application(self, region: Region) -> None:
         host: NamespaceHost = region.first
