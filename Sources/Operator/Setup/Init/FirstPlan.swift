@@ -131,22 +131,14 @@ struct FirstPlan {
     }
 
     private static func memberChecks(_ outline: ApplicationOutline) -> String {
-        let (fast, reachable): (String, String) =
-            outline.hasFastTimings ? (FastTimings.webCheck, FastTimings.hostCheck) : ("", "")
-        return """
-              db-port:                               # does any member accept connections?
-                uses: tcp
-                with: {any_of: "{{region.endpoints.members}}"}
-                critical: true
-                from: [local, vantage]               # from inside the region and from the others
-                only_active: true                    # the standby's port is fenced
-            \(fast)  hosts:                                 # can any member's host be reached?
-                uses: tcp
-                with: {any_of: "{{region.endpoints.members}}", allow_refused: true}
-                critical: true
-                from: [vantage]
-            \(reachable)
-            """
+        """
+          hosts:                                 # can any member's host be reached? Nothing has to listen there
+            uses: tcp
+            with: {any_of: "{{region.endpoints.members}}", allow_refused: true}
+            critical: true
+            from: [vantage]
+        \(outline.hasFastTimings ? FastTimings.hostCheck : "")
+        """
     }
 
     private static func checks(of page: WebPage, _ outline: ApplicationOutline) throws(CommandFailure) -> String {

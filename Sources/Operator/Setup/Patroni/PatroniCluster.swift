@@ -65,8 +65,8 @@ struct PatroniCluster: Hashable, Sendable {
         addresses = listed.map(\.host).sorted()
     }
 
-    /// The value of a check's `any_of`.
-    var endpoints: String { members.map { "\($0.host.inURL):\(port)" }.joined(separator: ",") }
+    /// The value of a check's `any_of`. The agents' port is open between regions, and PostgreSQL would fork for each probe.
+    var endpoints: String { members.map { "\($0.host.inURL):7428" }.joined(separator: ",") }
 
     func member(on host: HostAddress?) -> Member? { members.first { $0.host == host } }
 }

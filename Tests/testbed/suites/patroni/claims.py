@@ -34,7 +34,7 @@ def expect_adopted(world: Guarded, before: list[str], began: float) -> None:
     note(world, f"writes paused for {world.longest_pause(began):.1f} s")
 
 
-def two_commands_adopt_the_clusters(world: Guarded, options: str = f"{WEB} {BACKUPS}") -> None:
+def two_commands_adopt_the_clusters(world: Guarded, options: str = BACKUPS) -> None:
     before, began = starts(world), time.monotonic()
     world.init(options).must_be(DONE, "5432, 6432", *(host.label for host in world.servers))
     world.holdfast("deploy").must_be(DONE, "is guarded")
@@ -42,13 +42,13 @@ def two_commands_adopt_the_clusters(world: Guarded, options: str = f"{WEB} {BACK
     world.holdfast("deploy").must_be(DONE, "is guarded")
 
 
-def a_database_without_a_page_is_watched_and_then_guarded(world: Guarded) -> None:
+def an_application_is_watched_and_then_guarded(world: Guarded) -> None:
     before, began = starts(world), time.monotonic()
-    world.init("--watch-only").must_be(DONE)
+    world.init(f"--watch-only {WEB}").must_be(DONE)
     world.holdfast("deploy").must_be(DONE, "is watched")
     expect(world.sql(world.leader(world.east), "SELECT to_regrole('holdfast')") == "", "watching changes nothing")
     world.holdfast("remove-application shop --reason guard").must_be(DONE)
-    world.holdfast(f"add-application shop --patroni --active {world.east.name} --reason guard").must_be(DONE)
+    world.holdfast(f"add-application shop --patroni {WEB} --active {world.east.name} --reason guard").must_be(DONE)
     expect_adopted(world, before, began)
 
 

@@ -4,7 +4,7 @@
   deploy/dev/suite patroni CLAIM…                   some of drill, local, agent, stalled, trips, disasters and backups
   deploy/dev/suite patroni --version 3.0|4.1 …      with one of them
   deploy/dev/suite patroni --rounds N …             so many round trips, and disasters (default: 10)
-  deploy/dev/suite patroni --watch-only …           begins watch-only and without a web page, and then adds the application
+  deploy/dev/suite patroni --watch-only …           begins watch-only, and then adds the application
   deploy/dev/suite patroni --binaries DIRECTORY …   with prebuilt binaries
 
 The cluster has its own namespaces, and changes nothing on this host. Its diary, and the logs of a failed run, stay in .build/patroni-logs.

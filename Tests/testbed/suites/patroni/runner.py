@@ -13,7 +13,7 @@ from testbed.suites.patroni.guarded import Guarded
 from testbed.support.programs import Failure, run
 
 STARTS: dict[str, Callable[[Guarded], None]] = {
-    "init": claims.two_commands_adopt_the_clusters, "watch-only": claims.a_database_without_a_page_is_watched_and_then_guarded}
+    "init": claims.two_commands_adopt_the_clusters, "watch-only": claims.an_application_is_watched_and_then_guarded}
 
 
 def main() -> int:
@@ -33,7 +33,7 @@ def main() -> int:
             world.expect_one_writer()
         except Failure as failure:
             print(f"FAILED {time.monotonic() - began:4.0f} s  {name}, with Patroni {version}: {failure}\nthe diary and the logs: {logs}")
-            for command in "status", "ready", "history":
+            for command in "status", "ready", "journal tail -n 100":
                 world.holdfast(command)
             for host in world.hosts:
                 shutil.copytree(host.disks["/var/log"], logs / host.label)
