@@ -296,7 +296,8 @@ struct FirstPlan {
                 "promote",
                 "postgres.promote",
                 with: target + (isPlanned ? #", \#(proof.parameter): "{{steps.fence.outputs.\#(proof.output)}}""# : ""),
-                extra: slow
+                // Without a page, its test write is the verification.
+                extra: slow + (outline.page == nil ? ["verifies: true"] : [])
             )
         } else if outline.takeOver.isEmpty, outline.workload == nil {
             text += """

@@ -59,7 +59,7 @@ def the_failover_drill_passes(world: Guarded) -> None:
     world.wait("the drill's return", lambda: world.status["activeRegion"] == world.active.name)
     world.settle()
     expect(not world.missing(world.active, began), "the drill loses nothing")
-    world.wait("the drill's result", lambda: "passed" in world.holdfast("drill list shop", False).text)
+    world.wait("the drill's result", lambda: "passed" in world.holdfast("drill list", False).text)
 
 
 def patroni_repairs_its_own_region(world: Guarded) -> None:

@@ -3,6 +3,7 @@
 Patroni has its default timings, and `failsafe_mode`.
 """
 
+import itertools
 import json
 import time
 import urllib.request
@@ -210,7 +211,7 @@ class Production:
 
     def longest_pause(self, since: float) -> float:
         times: list[float] = [since, *(order.taken for order in self.orders(since))]
-        return max(later - earlier for earlier, later in zip(times, times[1:], strict=False))
+        return max(later - earlier for earlier, later in itertools.pairwise(times))
 
     def missing(self, region: Region, since: float) -> list[Order]:
         """The acknowledged orders that the region's leader lacks."""
