@@ -3,6 +3,7 @@ import ConfigurationFile
 import Domain
 import Driver
 import HTTP
+import Host
 import Ports
 import PostgreSQL
 
@@ -45,7 +46,27 @@ package struct PatroniPostgres: SQLCheckedDriver {
 
     package func diagnoseReplication() async {
         await sql.diagnoseReplication()
+        await endSessionsInReplacedDatabases()
         await sampler.tryLogins()
+    }
+
+    /// A restore renames the old database, and ends only the leader's sessions in it. Those that a pooler keeps on a
+    /// replica would write to it after an election. A failure is repeated by the next call.
+    private func endSessionsInReplacedDatabases() async {
+        guard let place = try? database.place() else { return }
+        let sessions: String = """
+            FROM pg_stat_activity JOIN pg_database d ON d.oid = datid
+            WHERE NOT datallowconn AND backend_type = 'client backend' AND pg_is_in_recovery()
+            """
+        let member: PatroniMember? = await DedicatedThread.run { [patroni, web] in
+            let found: String? = try? ServerState.answer(
+                to: "SELECT count(*) > 0 \(sessions)",
+                by: place,
+                within: PatroniMember.timeLimit
+            )
+            return found == "t" ? try? PatroniMember(patroni, over: web) : nil
+        }
+        _ = try? await member?.administer("SELECT pg_terminate_backend(pid) \(sessions)")
     }
 
     package func describe(for application: ApplicationID?) async -> DatabaseDescription {

@@ -138,6 +138,11 @@ def backups_follow_the_leader_and_can_be_restored(world: Guarded) -> None:
     world.settle()
     for host in world.servers:
         world.wait(f"the restored table on {host.label}", lambda host=host: world.sql(host, "SELECT to_regclass('prices')", "shop"))
+    # The former leader's pooler had sessions in the database that was replaced.
+    began: float = time.monotonic()
+    world.switch_over(region)
+    world.served(region)
+    expect(not world.missing(region, began), "orders go to the restored database after an election")
 
 
 @dataclass(frozen=True)
