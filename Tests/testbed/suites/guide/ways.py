@@ -122,6 +122,7 @@ NOT_RUN = {
     "holdfast remove-application": "deploy/dev/suite applications does it, on hosts with systemd",
     "holdfast init acme --application shop --patroni": PATRONI,
     "holdfast deploy": PATRONI,
+    "deploy/bench patroni": "it mostly waits for elections, and deploy/dev/suite patroni runs the same clusters",
     "holdfast drill run shop failover": PATRONI,
     "holdfast add-controllers": "deploy/package.d/test does it, on hosts with systemd",
     "holdfast check": "deploy/package.d/test does it, on hosts that holdfast init has set up",
