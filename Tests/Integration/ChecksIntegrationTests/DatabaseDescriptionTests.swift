@@ -19,7 +19,14 @@ import Testing
     }
 
     private func description(_ takesWrites: Bool?, _ reason: String? = nil) -> DatabaseDescription {
-        DatabaseDescription(name: "main", application: "shop", takesWrites: takesWrites, reason: reason)
+        var description = DatabaseDescription(
+            name: "main",
+            application: "shop",
+            takesWrites: takesWrites,
+            reason: reason
+        )
+        description.member = DatabaseMember(role: .undeclared, isUp: true)
+        return description
     }
 
     @Test func aPrimaryTakesWritesAndAStandbyNamesItsSource() async throws {
@@ -40,7 +47,7 @@ import Testing
         let server = try PostgresServer()
         #expect(await described(server.place(user: "nobody")) == description(nil), "the agent's own mistake")
         let unknown = await LocalCheckRunner().describe("main", of: "shop")
-        #expect(unknown == description(nil))
+        #expect(unknown == DatabaseDescription(name: "main", application: "shop"))
     }
 
     /// The login names another database on a self-hosted server, and the protected one on a hosted server.

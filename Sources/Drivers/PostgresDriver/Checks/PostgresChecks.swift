@@ -166,8 +166,9 @@ package struct PostgresChecks: Sendable {
             try ServerState(trying: place, writes: true, within: Self.maxWriteTime)
         }
         if sampler.isOnThisHost, !isManaged {
-            // A server without a free connection is alive.
-            let isUp: Bool = if case .failure(let failure) = seen { failure.hasNoConnectionLeft } else { true }
+            // A server that refuses the agent's login, or has no free connection, is alive.
+            let isUp: Bool =
+                if case .failure(let failure) = seen { failure.isOurs || failure.hasNoConnectionLeft } else { true }
             description.member = DatabaseMember(role: .undeclared, isUp: isUp)
         }
         switch seen {
