@@ -68,6 +68,20 @@ import Testing
         try await host.requireEqual(old, new)
     }
 
+    @Test func rowsThatCannotBeReadAreNotSaidToBeSaved() async throws {
+        let (old, new) = try await host.diverged(alone: 0)
+        try old.execute("CREATE DATABASE closed")
+        let insert = "CREATE TABLE notes AS SELECT 1"
+        try Program("\(host.bin)/psql", "-Xq", "-d", old.place() + " dbname=closed", "-c", insert).expectSuccess()
+        try old.execute("ALTER DATABASE closed ALLOW_CONNECTIONS false")
+        let refusal = try await DatabaseRejoin(try host.operation(on: old, source: new)).run()
+        try await rejoin(old, to: new, keeping: try #require(refusal).answer)
+        let rows = "\(old.directory).rejoin/before-1.sql"
+        let omission = "NOT in \(rows): the rows of database closed"
+        #expect(printed.text.contains(omission), "\(printed.text)")
+        #expect(try text(rows).contains(omission))
+    }
+
     /// Every instant after which nothing but the next run can finish the work.
     @Test func anInterruptedRejoinStillWritesTheRows() async throws {
         let (old, new) = try await host.diverged()

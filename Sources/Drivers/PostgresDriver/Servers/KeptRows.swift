@@ -9,8 +9,10 @@ struct KeptRows {
     let kept: ServerFiles.Kept
     let files: ServerFiles
 
+    /// - Returns: a sentence about each database whose rows the file lacks.
     /// - Throws: why they cannot be read. The old data are there all the same.
-    func write() async throws(PortError) {
+    func write() async throws(PortError) -> [String] {
+        var omissions: [String] = []
         let old: ServerFiles = files.files(of: kept)
         try await files.makeReadable(kept)
         let words = (TextFile.read(kept.note) ?? "").split(separator: " ")
@@ -20,29 +22,37 @@ struct KeptRows {
         {
             files.report("writing the rows that only the old data have to \(kept.rows)")
             let none = DivergedChanges(of: commits)
-            try await write(commits, try await old.fold(none, from: fork, control) ?? none)
+            omissions = try await write(commits, try await old.fold(none, from: fork, control) ?? none)
         } else {
             files.report("it is not known which rows only the old data have: compare both servers")
         }
         try await files.programs.run(["rm", "-f", kept.note])
+        return omissions
     }
 
-    private func write(_ commits: DivergedCommits, _ changes: DivergedChanges) async throws(PortError) {
+    private func write(_ commits: DivergedCommits, _ changes: DivergedChanges) async throws(PortError) -> [String] {
         let new = "\(kept.rows).new"
         try await files.replace(new, with: Self.head(commits))
         let server = ScratchServer(command: files.programs.command([files.program("postgres"), "-D", kept.place]))
-        try await server.run { () async throws(PortError) in
-            for database in try await databases() {
+        let omissions: [String] = try await server.run { () async throws(PortError) -> [String] in
+            for database in try await databases(where: "datallowconn") {
                 let rows = changes.rows.filter { $0.key.database == database.number }
                 try await write(database.name, rows, commits.ended, to: new)
             }
+            let closed = try await databases(where: "NOT datallowconn")
+            return closed.filter { database in changes.rows.keys.contains { $0.database == database.number } }.map {
+                "NOT in \(kept.rows): the rows of database \($0.name.oneLine(atMost: 63)), which accepts no connections"
+            }
         }
+        let notes: String = omissions.map { "-- \($0)\n" }.joined()
+        try await files.programs.run(["sh", "-c", #"cat >>"$1""#, "sh", new], input: notes)
         try await files.programs.run(["sync", new])
         try await files.programs.run(["mv", "-T", new, kept.rows])
+        return omissions
     }
 
-    private func databases() async throws(PortError) -> [(number: UInt32, name: String)] {
-        let question = "SELECT oid, datname FROM pg_database WHERE datallowconn ORDER BY datname"
+    private func databases(where condition: String) async throws(PortError) -> [(number: UInt32, name: String)] {
+        let question = "SELECT oid, datname FROM pg_database WHERE \(condition) ORDER BY datname"
         let lines: [String] = try await files.programs.lines(
             of: psql + ["--dbname=template1", "--command=\(question)"]
         )

@@ -71,14 +71,15 @@ extension ServerFiles {
     func exportKeptRows() async throws(PortError) {
         for kept in try unfinished() {
             context.output("kept", kept.place)
-            do throws(PortError) { try await KeptRows(kept: kept, files: self).write() } catch {
+            let omissions: [String]
+            do throws(PortError) { omissions = try await KeptRows(kept: kept, files: self).write() } catch {
                 throw PortError(
                     error.code,
                     "it follows the source, and the old data are intact in \(kept.place), but their rows could not be written: "
                         + "\(error.message); to try again, run this again"
                 )
             }
-            for line in reading(of: kept) { context.print(line) }
+            for line in omissions + reading(of: kept) { context.print(line) }
         }
     }
 
