@@ -29,6 +29,7 @@ import Testing
     private static let standIn = """
         import http.server, json, subprocess, sys, threading
         file, place, configuration = sys.argv[1], sys.argv[2], json.loads(sys.argv[3])
+        status, others = configuration.pop("status", {}), configuration.pop("others", [])
         refusals, leaders = [409, 503], ["replica", "standby_leader"]
         class Patroni(http.server.BaseHTTPRequestHandler):
             def answer(self, status, body):
@@ -36,8 +37,9 @@ import Testing
                 self.wfile.write(body.encode())
             def do_GET(self):
                 if self.path == "/config": return self.answer(200, json.dumps(configuration))
+                if self.path == "/patroni": return self.answer(200, json.dumps(status))
                 role = leaders.pop(0) if leaders[1:] else leaders[0]
-                self.answer(200, json.dumps({"members": [{"name": "one", "role": role, "api_url": url + "/patroni"}]}))
+                self.answer(200, json.dumps({"members": [{"name": "one", "role": role, "api_url": url + "/patroni"}] + others}))
             def do_PATCH(self):
                 change = json.loads(self.rfile.read(int(self.headers["content-length"])))
                 if self.headers["authorization"] != "Basic YTpi": return self.answer(401, "no auth header received")
@@ -56,8 +58,16 @@ import Testing
 
     private func withPromotion(
         configuration more: String = "",
+        after end: LogPosition? = nil,
         _ body: ((StepContext) async throws -> Void) async throws -> Void
     ) async throws {
+        try await withDriver(configuration: more) { driver in
+            try await body { try await driver.work(.promote(after: end), for: $0).run() }
+        }
+    }
+
+    /// The keys `status` and `others` are the stand-in's answer to /patroni, and its further members.
+    private func withDriver(configuration more: String, _ body: (PatroniPostgres) async throws -> Void) async throws {
         let configuration = #"{"standby_cluster": {"host": "east", "restore_command": "fetch"}\#(more)}"#
         let arguments = ["-c", Self.standIn, scratch.file("patches"), server.place(), configuration]
         let api = try ServerProcess(python, arguments, log: URL(filePath: scratch.file("log")))
@@ -65,7 +75,7 @@ import Testing
         try #require(await eventually { scratch.text("log")?.hasSuffix("\n") == true })
         let port = try #require(scratch.text("log")?.split(whereSeparator: \.isWhitespace).last)
         let file =
-            "{name: one, postgresql: {data_dir: \(server.directory)}, restapi: {listen: '127.0.0.1:\(port)', auth: 'a:b'}}"
+            "{name: one, postgresql: {data_dir: \(server.directory), authentication: {superuser: {username: postgres}}}, restapi: {listen: '127.0.0.1:\(port)', auth: 'a:b'}}"
         try scratch.write("patroni.yml", file)
         var patroni = PatroniDefinition(
             config: ConfiguredPath(scratch.file("patroni.yml")),
@@ -78,8 +88,7 @@ import Testing
             named: "main",
             environment: ["DSN": server.place()]
         )
-        let driver = PatroniPostgres(database, on: patroni, over: WebClient())
-        try await body { try await driver.work(.promote(after: nil), for: $0).run() }
+        try await body(PatroniPostgres(database, on: patroni, over: WebClient()))
     }
 
     private var patches: @Sendable () -> String? { { [scratch] in scratch.text("patches") } }
@@ -92,13 +101,16 @@ import Testing
         #expect(try ServerState(of: server.place(), writes: true, within: .seconds(30)).writing != nil)
     }
 
-    @Test func aSuccessorThatWasPromotedWithLessWALFailsTheStep() async throws {
+    @Test(arguments: [false, true]) func aSuccessorThatWasPromotedWithLessWALFailsTheStep(isRestarted: Bool)
+        async throws
+    {
         try await withPromotion { promote in
             let variables = [
                 "HOLDFAST_EXECUTION": "app-7", "HOLDFAST_APPLICATION": "app", "HOLDFAST_EPOCH": "2",
                 "HOLDFAST_STEP": "promote",
             ]
             try await promote(StepContext("main", environment: variables) { _ in })
+            if isRestarted { try ServerHost().control(server, "restart").expectSuccess() }
             let failure = await #expect(throws: PortError.self) {
                 try await promote(
                     StepContext("main", settings: [DatabaseMember.judgedPosition: "FF/0"], environment: variables) {
@@ -107,6 +119,39 @@ import Testing
                 )
             }
             #expect(failure?.message.contains("more is lost than announced") == true)
+        }
+    }
+
+    @Test func aPlannedPromotionWaitsForALaggingReplicaButNotForEver() async throws {
+        let replica = try PostgresServer(following: source)
+        try replica.execute("ALTER SYSTEM SET primary_conninfo = ''", "SELECT pg_reload_conf()")
+        try #require(try await eventually { try replica.execute("SELECT count(*) FROM pg_stat_wal_receiver") == "0" })
+        try source.execute("CREATE TABLE orders ()")
+        let end = try #require(LogPosition(try source.execute("SELECT pg_current_wal_flush_lsn()")))
+        let entry =
+            #"{"name": "two", "api_url": "", "state": "running", "host": "127.0.0.1", "port": \#(replica.port)}"#
+        try await withPromotion(configuration: #", "others": [\#(entry)]"#, after: end) { promote in
+            let waited = try await ContinuousClock().measure { try await promote(StepContext("main") { _ in }) }
+            #expect(waited >= .seconds(3) && patches() != nil)
+        }
+    }
+
+    @Test(arguments: [("", true), (#", "pause": true"#, false), (#", "failsafe_mode_is_active": true"#, false)])
+    func aClusterThatElectsNoLeaderIsLost(status: String, isLost: Bool) async throws {
+        let more =
+            #", "ttl": 0, "loop_wait": 0, "others": [{"name": "two", "api_url": ""}], "status": {"cluster_unlocked": true\#(status)}"#
+        try await withDriver(configuration: more) { driver in
+            let check = AssignedCheck.sample(
+                "postgres",
+                ["database": "main", "supervise": true],
+                id: "db",
+                timeout: .seconds(20)
+            )
+            #expect(await driver.observeServer(for: check).serverFault == nil)
+            // The peers show that the cluster's timings have been read.
+            try #require(await eventually { await driver.describe(for: nil).member?.peers == ["two"] })
+            _ = await driver.describe(for: nil)
+            #expect((await driver.observeServer(for: check).serverFault == .lost) == isLost)
         }
     }
 

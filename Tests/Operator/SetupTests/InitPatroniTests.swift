@@ -52,12 +52,12 @@ struct InitPatroniTests {
         let run = await InitTests().set(bench, Self.places + options)
         try #require(run.code == 0, "\(run.error)")
         let text = try TextFile.read(bench.path("acme/shop.yaml"))
-        for source in [text, try Deployment.provisional(text, in: "shop.yaml")] {
+        for source in [text, try FirstPlan.provisional(text, in: "shop.yaml")] {
             let plan = try #require(PlanFile.read(text: source, fileName: "shop.yaml").plan)
             #expect(Lint.findings(in: plan).filter { $0.severity == .error }.map(\.message) == [])
             #expect(plan.isWatchOnly == (source != text || options == ["--watch-only"]))
         }
-        #expect(!text.contains("supervise") && text.contains("mode: automatic"))
+        #expect(text.contains("supervise: true") == (options != ["--watch-only"]) && text.contains("mode: automatic"))
     }
 
     @Test func membersThatWereNotNamedAreSetUpToo() async throws {

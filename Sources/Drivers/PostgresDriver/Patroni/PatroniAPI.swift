@@ -44,7 +44,7 @@ struct PatroniAPI: Sendable {
         /// Such as `running`, `starting` or `creating replica`; `unknown` if Patroni cannot query its server.
         let state: String
         let isLeader: Bool
-        /// Whether any member holds the leader's lock.
+        /// Whether any member holds the leader's lock, or leads in `failsafe_mode` without it.
         let isLocked: Bool
         let isPaused: Bool
         let replayed: LogPosition?
@@ -55,7 +55,7 @@ struct PatroniAPI: Sendable {
         fileprivate init(_ json: JSON) {
             state = json["state"]?.string ?? "unknown"
             let leads: Bool = ["master", "primary", "standby_leader"].contains(json["role"]?.string)
-            isLocked = json["cluster_unlocked"] != true
+            isLocked = json["cluster_unlocked"] != true || json["failsafe_mode_is_active"] == true
             isLeader = leads && isLocked
             isPaused = json["pause"] == true
             replayed = json["xlog"]?["replayed_location"]?.int.map { LogPosition(bytes: UInt64(clamping: $0)) }

@@ -93,24 +93,9 @@ struct PatroniDemotion: DatabaseWork {
         }
     }
 
-    /// A member whose host is down must not delay the answer of another.
     private func hasArrived(_ own: ReplicationState.Primary, atAnyOf others: [ConnectionString]) async -> Bool {
-        let (answers, sink): (AsyncStream<Bool>, AsyncStream<Bool>.Continuation) = AsyncStream.makeStream()
-        for other in others {
-            DedicatedThread.start {
-                let deadline: ContinuousClock.Instant = .now + PatroniMember.timeLimit
-                var hasAll: Bool = false
-                while !hasAll, .now < deadline,
-                    case .standby(let standby)? = try? ReplicationState(of: other.text, within: deadline - .now)
-                {
-                    hasAll =
-                        standby.timeline == own.timeline && standby.isReceiving
-                        && standby.received.map { $0 >= own.end } == true
-                }
-                sink.yield(hasAll)
-            }
-        }
-        return await answers.prefix(others.count).contains(true)
+        await StandbyWatch(places: others.map(\.text), limit: PatroniMember.timeLimit)
+            .outcomes { $0.timeline == own.timeline && $0.isReceiving && $0.hasReceived(own.end) }.contains(true)
     }
 
     private var hasStoppedWriting: Bool {

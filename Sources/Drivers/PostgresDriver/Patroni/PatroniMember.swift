@@ -62,6 +62,12 @@ struct PatroniMember: Sendable {
         return try await programs.lines(of: psql, input: "SET search_path = pg_catalog, pg_temp;\n\(script)")
     }
 
+    func primary(at login: ConnectionString, named name: String) throws(PortError) -> ReplicationSource {
+        do throws(PostgresFailure) { return try ReplicationSource(at: login, within: Self.timeLimit) } catch {
+            throw PortError(error, of: name)
+        }
+    }
+
     /// The history of a server that takes writes. Only a replication login may ask for it.
     func history(of primary: ReplicationSource) throws(PortError) -> TimelineHistory {
         var replicated: ReplicationSource = primary

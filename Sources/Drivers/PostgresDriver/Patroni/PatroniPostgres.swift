@@ -25,11 +25,17 @@ package struct PatroniPostgres: SQLCheckedDriver {
 
     // MARK: Checks
 
+    /// With `supervise`, Patroni does the restarting, and the agent reports when that has failed.
     package func observeServer(for check: AssignedCheck) async -> Observation {
-        guard check.with[CheckKind.superviseParameter] == .flag(true) else {
-            return await sql.observeServer(for: check)
+        var observation: Observation = await sql.observeServer(for: check)
+        guard check.with[CheckKind.superviseParameter] == .flag(true) else { return observation }
+        observation.isSupervised = true
+        guard sampler.hasFailedToElect, observation.outcome != .notRun, observation.figures["writable"] != 1 else {
+            return observation
         }
-        return .notRun("Patroni restarts database \(name) itself: remove supervise from this check")
+        (observation.outcome, observation.serverFault) = (.failed, .lost)
+        observation.summary = "Patroni finds no member that can lead: see patronictl list, and its log"
+        return observation
     }
 
     package func observeReplication(for check: AssignedCheck) async -> Observation {
@@ -51,12 +57,13 @@ package struct PatroniPostgres: SQLCheckedDriver {
     }
 
     /// A restore renames the old database, and ends only the leader's sessions in it. Those that a pooler keeps on a
-    /// replica would write to it after an election. A failure is repeated by the next call.
+    /// replica would write to it after an election. The restore's own are a superuser's. A failure is repeated by the next call.
     private func endSessionsInReplacedDatabases() async {
         guard let place = try? database.place() else { return }
         let sessions: String = """
             FROM pg_stat_activity JOIN pg_database d ON d.oid = datid
-            WHERE NOT datallowconn AND backend_type = 'client backend' AND pg_is_in_recovery()
+            WHERE NOT datallowconn AND datname ~ \(DatabaseLoad.Names.pattern.sqlLiteral) AND backend_type = 'client backend'
+                AND (pg_is_in_recovery() OR usesysid NOT IN (SELECT oid FROM pg_roles WHERE rolsuper))
             """
         let member: PatroniMember? = await DedicatedThread.run { [patroni, web] in
             let found: String? = try? ServerState.answer(

@@ -18,9 +18,8 @@ struct PatroniPromotion: DatabaseWork {
         try await context.poll(.server) { () async throws(PortError) -> Polled<Void> in
             let configuration: PatroniConfiguration = try await member.api.configuration()
             try configuration.requireChangeable(by: context)
-            guard let leader = try await member.api.members().leader else {
-                return .pending("waiting for Patroni to elect a leader")
-            }
+            let members: [PatroniAPI.Member] = try await member.api.members()
+            guard let leader = members.leader else { return .pending("waiting for Patroni to elect a leader") }
             let place: String = try place(of: leader)
             let state: ReplicationState = try probe(place, of: leader)
             if configuration.isStandbyCluster {
@@ -29,6 +28,7 @@ struct PatroniPromotion: DatabaseWork {
                     if end == nil, .now - (shortSince ?? .now) > Self.maxCatchUp { throw refusal(lack, leader) }
                     return .pending("waiting: \(lack)")
                 }
+                if let end, context.origin?.isRollback != true { await awaitSuccessors(among: members, upTo: end) }
                 try await member.api.patch(configuration.promotion(of: member.definition, by: context), at: leader)
                 context.print("asked Patroni to promote \(leader.name)")
             } else if case .primary = state, !acceptsPrimary(configuration) {
@@ -63,6 +63,15 @@ struct PatroniPromotion: DatabaseWork {
         }
     }
 
+    /// The source of a planned move keeps nothing, so whoever would replace the leader gets the last WAL first. A replica
+    /// that lags for longer holds no move.
+    private func awaitSuccessors(among members: [PatroniAPI.Member], upTo end: LogPosition) async {
+        let places: [String] = members.filter { !$0.isLeader && $0.mayLead && $0.isRunning }.compactMap {
+            try? place(of: $0)
+        }
+        for await _ in StandbyWatch(places: places, limit: Self.maxReplicaLag).outcomes(of: { $0.hasReceived(end) }) {}
+    }
+
     private func acceptsPrimary(_ configuration: PatroniConfiguration) -> Bool {
         context.origin.map { $0.isRollback || configuration.wasPromoted(in: $0.epoch) } ?? true
     }
@@ -91,12 +100,31 @@ struct PatroniPromotion: DatabaseWork {
 
     /// If the leader is lost just after the request, Patroni promotes its successor unasked.
     private func requireComplete(_ primary: ReplicationState.Primary, _ leader: PatroniAPI.Member) throws(PortError) {
-        guard context.origin?.isRollback != true, let needed, let own = primary.received, own < needed else { return }
+        guard context.origin?.isRollback != true, let needed else { return }
+        let own: LogPosition =
+            if let received = primary.received { received } else { try timelineStart(of: primary, leader) }
+        guard own < needed else { return }
         throw PortError(
             .rejected,
             "Patroni has promoted \(leader.name), which lacks \(own.gap(to: needed)) bytes of the WAL up to \(needed), so more "
                 + "is lost than announced. Its former leader has them: save that data directory before its Patroni starts, and then skip this step"
         )
+    }
+
+    /// A restarted server no longer knows what it had received.
+    private func timelineStart(of primary: ReplicationState.Primary, _ leader: PatroniAPI.Member) throws(PortError)
+        -> LogPosition
+    {
+        let history: TimelineHistory?
+        if leader.name == member.name {
+            history = primary.timeline.flatMap { member.files(for: context).history(of: $0) }
+        } else {
+            history = try member.history(of: try member.primary(at: try member.login(to: leader), named: leader.name))
+        }
+        guard let start = history?.last else {
+            throw PortError(.rejected, "\(leader.name) has no timeline history that shows how much WAL it had received")
+        }
+        return start
     }
 
     /// What the leader lacks of the needed WAL; `nil` if nothing.
@@ -131,4 +159,5 @@ struct PatroniPromotion: DatabaseWork {
 
     /// A new leader may still be reading WAL from its disk or an archive.
     private static let maxCatchUp: Duration = .seconds(10)
+    private static let maxReplicaLag: Duration = .seconds(3)
 }

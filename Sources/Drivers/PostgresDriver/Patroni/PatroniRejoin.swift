@@ -150,7 +150,7 @@ struct PatroniRejoin: DatabaseWork {
         let primary: ReplicationSource =
             configuration.isStandbyCluster
             ? try await member.waitForSource(in: context)
-            : try ReplicationSource(at: try member.login(to: leader), within: PatroniMember.timeLimit)
+            : try member.primary(at: try member.login(to: leader), named: leader.name)
         let own: [PatroniAPI.Member] = members.filter { $0.name == member.name }
         let behind: [PatroniAPI.Member] = try await stragglers(
             among: own + (configuration.isStandbyCluster ? [leader] : []),

@@ -15,6 +15,8 @@ final class PatroniSampler: Sendable {
         /// Why the latest request for that has failed.
         var failure: String?
         var name: String?
+        /// Since when Patroni has had no leader, in every answer.
+        var leaderlessSince: Instant?
         var configuration: PatroniConfiguration?
         var members: [PatroniAPI.Member] = []
         var clusterDueAt: Instant = .boot
@@ -37,13 +39,15 @@ final class PatroniSampler: Sendable {
             let status: PatroniAPI.Status = try await member.api.status()
             let isDue: Bool = state.withLock { state in
                 (state.status, state.failure, state.name) = ((status, clock.instant), nil, member.name)
+                state.leaderlessSince =
+                    status.isLocked || status.isPaused ? nil : state.leaderlessSince ?? clock.instant
                 guard state.clusterDueAt <= clock.instant else { return false }
                 state.clusterDueAt = .never
                 return true
             }
             if isDue { Task { await sampleCluster(of: member) } }
         } catch {
-            state.withLock { $0.failure = error.message }
+            state.withLock { ($0.failure, $0.leaderlessSince) = (error.message, nil) }
         }
     }
 
@@ -81,6 +85,14 @@ final class PatroniSampler: Sendable {
     var isStandingBy: Bool {
         get { state.withLock { $0.isStandingBy } }
         set { state.withLock { $0.isStandingBy = newValue } }
+    }
+
+    /// Whether the cluster has been without a leader for longer than an election takes.
+    var hasFailedToElect: Bool {
+        state.withLock { state in
+            guard let since = state.leaderlessSince, let sampled = state.status?.at else { return false }
+            return sampled - since > (state.configuration ?? PatroniConfiguration([:])).electionTime
+        }
     }
 
     /// One late answer must not end the wait for an election.

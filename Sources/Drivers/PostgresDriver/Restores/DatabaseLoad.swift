@@ -12,6 +12,9 @@ struct DatabaseLoad: Sendable {
         let restored: String
         let original: String
 
+        /// A regular expression for the names outside production.
+        static let pattern: String = "_(restored|before)_[0-9a-z]{9,}$"
+
         static func all(of databases: [String], token: String) -> [Names] {
             databases.enumerated().map { index, name in
                 // A name has at most 63 bytes.

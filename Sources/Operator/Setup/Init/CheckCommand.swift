@@ -15,17 +15,11 @@ struct CheckCommand: RunnableCommand {
             """
     )
 
-    @Option(
-        help: ArgumentHelp(
-            "The directory created by holdfast init; by default this one, or the only one in it.",
-            valueName: "directory"
-        )
-    )
-    var dir: String?
+    @OptionGroup var place: DirectoryOptions
     @OptionGroup var output: OutputOptions
 
     func run(in environment: CommandEnvironment) async throws(CommandFailure) {
-        let directory = ClusterDirectory(named: dir)
+        let directory: ClusterDirectory = place.directory
         guard let setUp = try directory.setUp() else {
             let advice = "name the directory of holdfast init with --dir. Of an older cluster, ask holdfast ready"
             throw CommandFailure(.usage, "there is no \(directory.setUpFile): \(advice)")

@@ -17,17 +17,11 @@ struct DeployCommand: RunnableCommand {
             """
     )
 
-    @Option(
-        help: ArgumentHelp(
-            "The directory created by holdfast init; by default this one, or the only one in it.",
-            valueName: "directory"
-        )
-    )
-    var dir: String?
+    @OptionGroup var place: DirectoryOptions
     @OptionGroup var output: OutputOptions
 
     func run(in environment: CommandEnvironment) async throws(CommandFailure) {
-        let deployment = try Deployment(of: ClusterDirectory(named: dir), in: environment) { [output] step in
+        let deployment = try Deployment(of: place.directory, in: environment) { [output] step in
             if output.output == .text { environment.print(StyledText(step)) }
         }
         try output.confirm(OperatorAnswer(.done, try await deployment.run()), in: environment)

@@ -2,8 +2,6 @@ import Client
 import Domain
 import FoundationEssentials
 import OperatorAPI
-import PlanFile
-import YAML
 
 /// Takes the steps that `holdfast init` lists. No port closes until the active region's lease is waiting for it.
 struct Deployment {
@@ -54,7 +52,7 @@ struct Deployment {
         let primary: String? = try await primary()
         if let primary, !done.isPrimaryPrepared { try await runBundle("prepare-postgres", on: primary) }
         try await startAgents(on: waiting.filter { !$0.isServing })
-        if !done.isPlanApplied, setUp.hasFences { try await apply(try Self.provisional(plan, in: planFile)) }
+        if !done.isPlanApplied, setUp.hasFences { try await apply(try FirstPlan.provisional(plan, in: planFile)) }
         // Patroni's replicas would take over from a leader that has no agent.
         let serving: [SetUp.Host] = waiting.filter(\.isServing)
         try await startAgents(on: serving.filter { $0.address == primary })
@@ -116,16 +114,6 @@ struct Deployment {
 
     private func apply(_ text: String) async throws(CommandFailure) {
         _ = try await cluster.send(.applyPlan(source: text, fileName: planFile, reason: Self.reason, dryRun: false))
-    }
-
-    /// Like ``FirstPlan/provisional``, but from the plan as the operator has left it.
-    static func provisional(_ plan: String, in file: String) throws(CommandFailure) -> String {
-        guard let whole = try? Tree(yaml: plan, rules: .configuration) else {
-            throw CommandFailure(.refused, "see holdfast plan lint \(ShellText.word(file))")
-        }
-        var kept: Tree = .table
-        for key in ["version", "application", "fencing", "detection", "regions"] { kept[key] = whole[key] }
-        return kept.yaml + "\nwatch_only: true\n"
     }
 
     /// Never overwrites another cluster's configuration.

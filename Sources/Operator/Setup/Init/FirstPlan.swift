@@ -2,13 +2,13 @@ import Client
 import Domain
 import PlanFile
 import Runbook
+import YAML
 
 /// An application's initial plan, formatted like a handwritten one. Settings that the answers omit appear as comments
 /// to fill in.
 struct FirstPlan {
     let text: String
     let warnings: [Finding]
-    /// A plan that only gives the active region its lease. It is watch-only, so it needs no fences yet.
     let provisional: String
     private let startsApplication: Bool
 
@@ -23,7 +23,6 @@ struct FirstPlan {
             try Self.scenario(outline) + restores + Self.drills(outline), try Self.channels(outline),
         ]
         text = parts.joined(separator: "\n")
-        provisional = Self.identity(outline, isWatchOnly: true) + Self.lease(outline) + (try Self.regions(outline))
         startsApplication =
             !outline.startup.needsDatabase || !outline.takeOver.isEmpty || !outline.jobs.isEmpty
             || outline.workload != nil
@@ -33,9 +32,20 @@ struct FirstPlan {
         if let error = findings.first(where: { $0.severity == .error }) {
             throw CommandFailure(.usage, "no valid plan follows from these answers: \(error.path): \(error.message)")
         }
+        provisional = try Self.provisional(text, in: Self.fileName(outline))
         // Both runbooks may produce the same warning.
         var seen: Set<String> = []
         warnings = findings.filter { $0.severity == .warning && seen.insert($0.message).inserted }
+    }
+
+    /// The part of a plan that only gives the active region its lease. It is watch-only, so it needs no fences yet.
+    static func provisional(_ plan: String, in file: String) throws(CommandFailure) -> String {
+        guard let whole = try? Tree(yaml: plan, rules: .configuration) else {
+            throw CommandFailure(.refused, "see holdfast plan lint \(ShellText.word(file))")
+        }
+        var kept: Tree = .table
+        for key in ["version", "application", "fencing", "detection", "regions"] { kept[key] = whole[key] }
+        return kept.yaml + "\nwatch_only: true\n"
     }
 
     /// What to tell the operator once it is written to that file.
@@ -67,17 +77,17 @@ struct FirstPlan {
         return """
             # What Holdfast does when a region of \(outline.application) fails.
             # After a change: holdfast plan apply \(fileName(outline)) --reason "..."
-            \(identity(outline, isWatchOnly: outline.isWatchOnly))
+            \(identity(outline))
             objectives: {rto: \(1 + (slowSteps + 2) / 3)h\(outline.isWatchOnly ? "" : rpo)}
             \(lease(outline))
             """
     }
 
-    private static func identity(_ outline: ApplicationOutline, isWatchOnly: Bool) -> String {
+    private static func identity(_ outline: ApplicationOutline) -> String {
         let fencing: String = "fencing: confirmed                       # writes go on without Holdfast\n"
         let watch: String = "watch_only: true                         # records what it would have done\n"
         return "version: 1\napplication: \(outline.application)\n"
-            + (outline.placement.fencing == .confirmed ? fencing : "") + (isWatchOnly ? watch : "")
+            + (outline.placement.fencing == .confirmed ? fencing : "") + (outline.isWatchOnly ? watch : "")
     }
 
     private static func lease(_ outline: ApplicationOutline) -> String {
@@ -111,7 +121,8 @@ struct FirstPlan {
         let scope: String = outline.workload == nil ? "" : ", only_active: true"
         // Three agents probe each database there, and every probe is a TLS login.
         let pace: String = outline.workload == nil ? "" : ", every: 5s, timeout: 5s"
-        let supervision: String = outline.postgres != nil && outline.workload == nil ? ", supervise: true" : ""
+        let isSelfHosted: Bool = outline.patroni != nil || outline.postgres != nil && outline.workload == nil
+        let supervision: String = isSelfHosted ? ", supervise: true" : ""
         let database = outline.database.map {
             """
               db: {uses: postgres, with: {database: "\($0)"\(supervision)}, critical: true\(scope)\(pace)}

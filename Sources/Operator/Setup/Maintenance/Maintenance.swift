@@ -4,8 +4,8 @@ import Cryptography
 import Domain
 import OperatorAPI
 
-/// The options of the commands that change the hosts of a running cluster.
-struct ClusterOptions: ParsableArguments, Sendable {
+/// Where the files of `holdfast init` are.
+struct DirectoryOptions: ParsableArguments, Sendable {
     @Option(
         help: ArgumentHelp(
             "The directory created by holdfast init; by default this one, or the only one in it.",
@@ -13,6 +13,13 @@ struct ClusterOptions: ParsableArguments, Sendable {
         )
     )
     var dir: String?
+
+    var directory: ClusterDirectory { ClusterDirectory(named: dir) }
+}
+
+/// The options of the commands that change the hosts of a running cluster.
+struct ClusterOptions: ParsableArguments, Sendable {
+    @OptionGroup var place: DirectoryOptions
     @OptionGroup var reason: ReasonOptions
     @OptionGroup var connection: ConnectionOptions
 }
@@ -51,7 +58,7 @@ struct Maintenance: Sendable {
     ) throws(CommandFailure) {
         (self.command, self.environment) = ("holdfast \(command): ", environment)
         (reason, skipped, isText) = (self.command + options.reason.reason, skipping, output.output == .text)
-        directory = ClusterDirectory(named: options.dir)
+        directory = options.place.directory
         try directory.requireOwnHosts()
         try directory.requireTrust(options.connection, environment)
         cluster = try options.connection.cluster(in: environment)

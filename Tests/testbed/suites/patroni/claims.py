@@ -126,6 +126,28 @@ def a_stalled_target_is_refused_before_writes_stop(world: Guarded) -> None:
     world.settle()
 
 
+def a_role_that_is_changed_by_hand_is_noticed(world: Guarded) -> None:
+    """A request that was delayed in flight has the same effect."""
+    active, standby, epoch = world.active, world.other(world.active), world.status["epoch"]
+    began: float = time.monotonic()
+
+    def change(region: Region, source: Any) -> None:
+        expect(world.ask(world.leader(region), "config", {"standby_cluster": source}, "PATCH"), "Patroni takes the change")
+        world.wait("holdfast ready to fail", lambda: world.holdfast("ready", False).code != DONE)
+
+    change(standby, None)
+    world.wait("the advice to rejoin", lambda: world.advice() not in (True, None))
+    world.rejoin()
+    world.settle()
+    expect(not world.orders(began, standby), "a cluster that is promoted by hand takes no orders")
+    change(active, {"host": world.leader(standby).address, "port": 5432})
+    world.wait("an alarm", lambda: "takes no writes" in world.holdfast("status", False).text)
+    world.wait("the demotion", lambda: any(world.ask(host, "standby-leader") for host in world.members(active)))
+    world.leader(active).do("holdfast-agent database promote main")
+    world.settle()
+    expect(world.status["epoch"] == epoch and not world.missing(active, began), "the application stays, and loses nothing")
+
+
 def backups_follow_the_leader_and_can_be_restored(world: Guarded) -> None:
     region: Region = world.active
     world.switch_over(region)
@@ -150,12 +172,15 @@ class Disaster:
     is_partition: bool = False
     #: Of the old region's timeline to the new one's, at the rejoin.
     timeline: str = "lower"
-    #: What else happens to the standby cluster.
+    #: What else happens to the standby cluster; or "dead servers": the hosts live, but no member starts.
     trouble: str = "none"
 
 
 DISASTERS: list[Disaster] = [
-    Disaster(), Disaster(True, "equal", "dead replica"), Disaster(True, "higher"), Disaster(False, "lower", "lost leader"), Disaster(True)]
+    Disaster(), Disaster(True, "equal", "dead replica"), Disaster(True, "higher"), Disaster(False, "lower", "lost leader"),
+    Disaster(False, "lower", "dead servers")]
+
+BREAKING: str = f"echo \"shared_preload_libraries = 'gone'\" >>{DATA}/postgresql.auto.conf; kill -9 $(head -n 1 {DATA}/postmaster.pid)"
 
 
 def lose_the_region(world: Guarded, disaster: Disaster) -> None:
@@ -166,6 +191,9 @@ def lose_the_region(world: Guarded, disaster: Disaster) -> None:
     began: float = time.monotonic()
     if disaster.is_partition:
         old.cut("drop")
+    elif disaster.trouble == "dead servers":
+        for host in world.replica(old), world.leader(old):
+            host.do(BREAKING)
     else:
         side_by_side(NamespaceHost.power_off, old.hosts)
     if disaster.trouble == "lost leader":
@@ -182,6 +210,9 @@ def lose_the_region(world: Guarded, disaster: Disaster) -> None:
     replica.do("systemctl start patroni")
     if disaster.is_partition:
         old.join()
+    elif disaster.trouble == "dead servers":
+        for host in world.members(old):
+            host.do(f"sed -i /gone/d {DATA}/postgresql.auto.conf")
     else:
         world.boot(old.hosts)
     arrange_timelines(world, old, disaster.timeline)
@@ -221,6 +252,6 @@ def all_claims(rounds: int) -> dict[str, Callable[[Guarded], None]]:
     return {
         "drill": the_failover_drill_passes, "local": patroni_repairs_its_own_region,
         "agent": a_replica_takes_over_from_a_leader_without_an_agent, "stalled": a_stalled_target_is_refused_before_writes_stop,
-        "trips": lambda world: round_trips_lose_nothing(world, rounds),
+        "edits": a_role_that_is_changed_by_hand_is_noticed, "trips": lambda world: round_trips_lose_nothing(world, rounds),
         "disasters": lambda world: lost_regions_rejoin_and_take_over_again(world, rounds),
         "backups": backups_follow_the_leader_and_can_be_restored}

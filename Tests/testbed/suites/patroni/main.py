@@ -1,7 +1,7 @@
 """Two regions under real Patroni, with PgBouncer and HAProxy, under write load: holdfast init --patroni, and what must hold then.
 
   deploy/dev/suite patroni                          every claim, with Patroni 3.0 and then 4.1
-  deploy/dev/suite patroni CLAIM…                   some of drill, local, agent, stalled, trips, disasters and backups
+  deploy/dev/suite patroni CLAIM…                   some of drill, local, agent, stalled, edits, trips, disasters and backups
   deploy/dev/suite patroni --version 3.0|4.1 …      with one of them
   deploy/dev/suite patroni --rounds N …             so many round trips, and disasters (default: 10)
   deploy/dev/suite patroni --watch-only …           begins watch-only, and then adds the application
@@ -23,7 +23,7 @@ from testbed.suites.variants.main import PYTHON, positive
 from testbed.support.apart import BOUND, remove
 from testbed.support.programs import NEEDS_PROGRAMS
 
-CLAIMS: list[str] = ["drill", "local", "agent", "stalled", "trips", "disasters", "backups"]
+CLAIMS: list[str] = ["drill", "local", "agent", "stalled", "edits", "trips", "disasters", "backups"]
 VERSIONS: list[str] = ["3.0", "4.1"]
 
 
