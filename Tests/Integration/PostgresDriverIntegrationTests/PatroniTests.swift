@@ -136,7 +136,10 @@ import Testing
         }
     }
 
-    @Test(arguments: [("", true), (#", "pause": true"#, false), (#", "failsafe_mode_is_active": true"#, false)])
+    @Test(arguments: [
+        ("", true), (#", "pause": true"#, false), (#", "state": "starting""#, false),
+        (#", "failsafe_mode_is_active": true"#, false),
+    ])
     func aClusterThatElectsNoLeaderIsLost(status: String, isLost: Bool) async throws {
         let more =
             #", "ttl": 0, "loop_wait": 0, "others": [{"name": "two", "api_url": ""}], "status": {"cluster_unlocked": true\#(status)}"#

@@ -24,6 +24,7 @@ struct PatroniAPI: Sendable {
         let isLeader: Bool
         let isSynchronous: Bool
         let isRunning: Bool
+        let isStarting: Bool
         /// It is not tagged to stay out of elections.
         let mayLead: Bool
 
@@ -35,6 +36,7 @@ struct PatroniAPI: Sendable {
             isLeader = role == "leader" || role == "standby_leader"
             isSynchronous = role == "sync_standby" || role == "quorum_standby"
             isRunning = ["running", "streaming", "in archive recovery"].contains(json["state"]?.string)
+            isStarting = json["state"] == "starting"
             mayLead = tags?["nofailover"] != true && tags?["failover_priority"]?.int ?? 1 > 0
         }
     }

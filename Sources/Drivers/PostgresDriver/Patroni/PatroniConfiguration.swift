@@ -79,9 +79,11 @@ struct PatroniConfiguration: Sendable {
     }
 
     /// Patroni rewinds by default only if told to, and rewinds wrongly if it cannot tell two timelines apart. So that
-    /// setting is chosen here, and the cluster's own applies again afterwards.
+    /// setting is chosen here, and the cluster's own applies again afterwards. Without `hasSlot`, the source is followed
+    /// without its slot, which only a promotion adds.
     func demotion(
         to source: PatroniDefinition.Source,
+        hasSlot: Bool = true,
         rewinds: Bool,
         at end: LogPosition? = nil,
         by context: StepContext
@@ -90,7 +92,9 @@ struct PatroniConfiguration: Sendable {
     {
         var section: [String: JSON] = isStandbyCluster ? [:] : mark?["standby_cluster"]?.members ?? [:]
         section.merge(Self.address(of: source)) { $1 }
-        if let slot = source.slot, usesSlots { section["primary_slot_name"] = .text(slot) }
+        if let slot = source.slot, usesSlots {
+            section["primary_slot_name"] = hasSlot ? .text(slot) : sourceSlot.map { _ in .null }
+        }
         var own: [String: JSON] = stamp(.demoted, by: context)
         own["lsn"] = end.map { .text($0.description) } ?? .null
         if phase != .demoted { own["use_pg_rewind"] = json["postgresql"]?["use_pg_rewind"] ?? "unset" }

@@ -50,9 +50,11 @@ struct PatroniConvergence {
         for one in behind { await member.api.wake(one) }
         if files.isBeingRepaired { probe.restart(member.name) }
         if probe.isStarting(member.name) { probe.note(files.startupTitle, of: member.name) }
+        // A short loop_wait makes no server start sooner.
+        let patience: Duration = max(configuration.loopWait, .seconds(10)) * 2 + .seconds(5)
         let stuck: [PatroniAPI.Member] = behind.filter {
             let isHopeless: Bool = configuration.isCopying && !replaced.contains($0.name)
-            return probe.isStuck($0.name, for: isHopeless ? .seconds(3) : configuration.loopWait * 2 + .seconds(5))
+            return probe.isStuck($0.name, for: isHopeless ? .seconds(3) : patience)
         }
         if let first = stuck.first, configuration.phase != .demoted {
             throw PortError(.rejected, "\(first.name) does not follow its leader: run this on \(first.host)")
@@ -68,13 +70,26 @@ struct PatroniConvergence {
         from source: ReplicationSource,
         _ configuration: PatroniConfiguration
     ) async throws(PortError) {
-        if stuck.contains(where: { $0.name == member.name }),
+        // A fresh copy cannot follow through a stuck leader, which Patroni may have elected during the copy.
+        if let leader, leader.name != member.name, stuck.contains(leader),
+            probe.follows(member.name) || replaced.contains(member.name)
+        {
+            context.print("\(leader.name) does not follow: asking Patroni to switch over to \(member.name)")
+            try await member.api.switchOver(from: leader, to: member.name)
+            try await files.removeHistories(after: source.timeline)
+            probe.restart(member.name)
+        } else if stuck.contains(where: { $0.name == member.name }),
             leader?.name == member.name || !probe.follows(leader?.name ?? "")
         {
             try claim(member.name)
             // A rewind would go on writing to the copy.
             try await member.api.patch(
-                configuration.demotion(to: member.definition.source, rewinds: false, by: context)
+                configuration.demotion(
+                    to: member.definition.source,
+                    hasSlot: configuration.sourceSlot != nil,
+                    rewinds: false,
+                    by: context
+                )
             )
             try await copy(from: source)
             probe.restart(member.name)
@@ -84,9 +99,6 @@ struct PatroniConvergence {
                 context.print("asked Patroni to copy \(replica.name) from its leader")
                 probe.restart(replica.name)
             }
-        } else if let leader, stuck.contains(leader), probe.follows(member.name) {
-            context.print("\(leader.name) does not follow: asking Patroni to switch over to \(member.name)")
-            try await member.api.switchOver(from: leader, to: member.name)
         }
     }
 
@@ -122,8 +134,16 @@ struct PatroniConvergence {
 }
 
 extension ServerFiles {
+    /// A replica fetches those of a diverged leader, and would take them for the source's next timelines.
+    fileprivate func removeHistories(after timeline: Int) async throws(PortError) {
+        let foreign: [String] = try names(in: "\(data)/pg_wal").filter {
+            $0.hasSuffix(".history") && Int($0.prefix(8), radix: 16) ?? 0 > timeline
+        }
+        try await programs.run(["rm", "-f", "--"] + foreign.map { "\(data)/pg_wal/\($0)" })
+    }
+
     /// Whether Patroni is rewinding the data, or completing a crash recovery for that.
-    fileprivate var isBeingRepaired: Bool {
+    var isBeingRepaired: Bool {
         ProcessEntry.all().contains { process in
             guard process.isAlive, ["pg_rewind", "postgres"].contains(process.name) else { return false }
             let words: [Substring] = process.title

@@ -30,7 +30,10 @@ package struct PatroniPostgres: SQLCheckedDriver {
         var observation: Observation = await sql.observeServer(for: check)
         guard check.with[CheckKind.superviseParameter] == .flag(true) else { return observation }
         observation.isSupervised = true
-        guard sampler.hasFailedToElect, observation.outcome != .notRun, observation.figures["writable"] != 1 else {
+        // This member alone may have lost the store. Only the leader's test write shows that.
+        guard sampler.hasFailedToElect, check.with["writes"] != .flag(false), observation.outcome != .notRun,
+            observation.figures["writable"] != 1
+        else {
             return observation
         }
         (observation.outcome, observation.serverFault) = (.failed, .lost)
@@ -62,7 +65,7 @@ package struct PatroniPostgres: SQLCheckedDriver {
         guard let place = try? database.place() else { return }
         let sessions: String = """
             FROM pg_stat_activity JOIN pg_database d ON d.oid = datid
-            WHERE NOT datallowconn AND datname ~ \(DatabaseLoad.Names.pattern.sqlLiteral) AND backend_type = 'client backend'
+            WHERE NOT datallowconn AND d.datname ~ \(DatabaseLoad.Names.pattern.sqlLiteral) AND backend_type = 'client backend'
                 AND (pg_is_in_recovery() OR usesysid NOT IN (SELECT oid FROM pg_roles WHERE rolsuper))
             """
         let member: PatroniMember? = await DedicatedThread.run { [patroni, web] in

@@ -80,8 +80,16 @@ struct PatroniRejoin: DatabaseWork {
         try await context.retrying(pace: .server) { () async throws(PortError) in
             let current: PatroniConfiguration = try await member.api.configuration()
             try current.requireChangeable(by: context)
+            let hasSlot: Bool = try slots(of: source).contains { $0.name == member.definition.source.slot }
             try member.requireInactive(in: context.directories)
-            try await member.api.patch(current.demotion(to: member.definition.source, rewinds: rewinds, by: context))
+            try await member.api.patch(
+                current.demotion(to: member.definition.source, hasSlot: hasSlot, rewinds: rewinds, by: context)
+            )
+        }
+        // Until its next cycle, Patroni may answer from its cache.
+        try await context.wait(.server, within: .seconds(120)) { () async throws(PortError) in
+            try await member.api.configuration().phase == .demoted
+                ? nil : "waiting for Patroni to read its new configuration"
         }
         // Patroni compares a standby with its source when it starts that.
         if configuration.isStandbyCluster, rewinds { try await ServerProcesses(data: files.data).end() }
@@ -126,6 +134,14 @@ struct PatroniRejoin: DatabaseWork {
             behind: try ownPrimary()
         )
         return true
+    }
+
+    private func slots(of source: ReplicationSource) throws(PortError) -> [ReplicationState.Slot] {
+        do throws(PostgresFailure) {
+            return try ReplicationState(of: source.place.text, within: PatroniMember.timeLimit).slots
+        } catch {
+            throw PortError(error, of: source.address)
+        }
     }
 
     private func ownPrimary() throws(PortError) -> ReplicationSource {

@@ -1,5 +1,6 @@
 import AgentFile
 import Domain
+import Driver
 import HTTP
 import Host
 import Ports
@@ -17,6 +18,8 @@ final class PatroniSampler: Sendable {
         var name: String?
         /// Since when Patroni has had no leader, in every answer.
         var leaderlessSince: Instant?
+        /// Whether this member's server replays its WAL meanwhile.
+        var isRecovering: Bool = false
         var configuration: PatroniConfiguration?
         var members: [PatroniAPI.Member] = []
         var clusterDueAt: Instant = .boot
@@ -37,10 +40,14 @@ final class PatroniSampler: Sendable {
         do throws(PortError) {
             let member: PatroniMember = try await load()
             let status: PatroniAPI.Status = try await member.api.status()
+            let isRecovering: Bool =
+                !status.isLocked
+                && (status.state == "starting" || member.files(for: StepContext { _ in }).isBeingRepaired)
             let isDue: Bool = state.withLock { state in
                 (state.status, state.failure, state.name) = ((status, clock.instant), nil, member.name)
                 state.leaderlessSince =
                     status.isLocked || status.isPaused ? nil : state.leaderlessSince ?? clock.instant
+                state.isRecovering = isRecovering
                 guard state.clusterDueAt <= clock.instant else { return false }
                 state.clusterDueAt = .never
                 return true
@@ -87,10 +94,12 @@ final class PatroniSampler: Sendable {
         set { state.withLock { $0.isStandingBy = newValue } }
     }
 
-    /// Whether the cluster has been without a leader for longer than an election takes.
+    /// Whether the cluster has been without a leader for longer than an election takes, and no member is on its way.
     var hasFailedToElect: Bool {
         state.withLock { state in
-            guard let since = state.leaderlessSince, let sampled = state.status?.at else { return false }
+            guard let since = state.leaderlessSince, let sampled = state.status?.at, !state.isRecovering,
+                !state.members.contains(where: { $0.mayLead && $0.isStarting })
+            else { return false }
             return sampled - since > (state.configuration ?? PatroniConfiguration([:])).electionTime
         }
     }
