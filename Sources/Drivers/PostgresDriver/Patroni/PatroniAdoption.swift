@@ -88,7 +88,8 @@ package struct PatroniAdoption {
                 "standby_cluster": .object(PatroniConfiguration.address(of: member.definition.source))
             ])
         }
-        if let login = admittedLogin(password) { return login }
+        // A role of that name may exist without them, and be admitted without a password.
+        if let login = admittedLogin(password), try await hasGrants() { return login }
         if try await member.administer("SELECT pg_is_in_recovery()") == ["f"] { try await createRole(password) }
         if let login = await waitForLogin(password) { return login }
         guard try await member.administer("SELECT to_regrole('holdfast') IS NOT NULL") == ["t"] else {
@@ -105,6 +106,15 @@ package struct PatroniAdoption {
             )
         }
         return login
+    }
+
+    private func hasGrants() async throws(PortError) -> Bool {
+        let tests: [String] = ServerConfiguration.functions.map {
+            "has_function_privilege('holdfast', \($0.sqlLiteral), 'EXECUTE')"
+        }
+        return try await member.administer(
+            "SELECT pg_has_role('holdfast', 'pg_monitor', 'USAGE') AND \(tests.joined(separator: " AND "))"
+        ) == ["t"]
     }
 
     private func createRole(_ password: String) async throws(PortError) {

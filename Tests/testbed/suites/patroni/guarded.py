@@ -91,6 +91,10 @@ class Guarded(Production):
                 return saved
             host: NamespaceHost = next(one for one in self.servers if one.address == remedy["host"])
             answer: Answer = host.type(remedy["command"])
+            # Just after an election, the advice may still name the former leader.
+            if leader := re.search(r"only a replica: .* run this on (\S+)", answer.error):
+                host = next(one for one in self.servers if one.address == leader[1])
+                answer = host.type(remedy["command"])
             if answer.code == REFUSED:
                 answer = host.type(answer.text.splitlines()[-1])
             for file in set(re.findall(r"/\S+\.sql\b", answer.must_be(DONE).text)):
