@@ -36,7 +36,7 @@ extension PortError {
         self.init(
             .damaged,
             "the journal in \(directory.database) is damaged: \(damage); the \(good) records before it are good. Restore "
-                + "the last backup (holdfast restore), or save the good records (holdfast journal export)"
+                + "the last backup (holdfast control-plane restore), or save the good records (holdfast journal export)"
         )
     }
 
@@ -52,7 +52,7 @@ extension PortError {
         case .damaged:
             self.init(
                 .damaged,
-                "\(directory.database) is damaged (\(error.line)): restore the last backup (holdfast restore), or save the "
+                "\(directory.database) is damaged (\(error.line)): restore the last backup (holdfast control-plane restore), or save the "
                     + "good records (holdfast journal export)"
             )
         case .locked:

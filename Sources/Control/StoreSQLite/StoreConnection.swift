@@ -136,7 +136,7 @@ struct StoreConnection {
             let first = found.first?.split(separator: "\n").joined(separator: " ") ?? "no answer"
             throw PortError(
                 .damaged,
-                "\(directory.database) is damaged (\(first)): restore the last backup (holdfast restore), or save the good "
+                "\(directory.database) is damaged (\(first)): restore the last backup (holdfast control-plane restore), or save the good "
                     + "records (holdfast journal export)"
             )
         }

@@ -116,6 +116,11 @@ package struct ScheduledBackup: Sendable {
         ScheduledBackup(schedule: schedule, command: command.filter { $0 != "--if-due" })
     }
 
+    /// The same, continuing the backups of another host.
+    package var takingOver: ScheduledBackup {
+        ScheduledBackup(schedule: schedule, command: atOnce.command + ["--take-over"])
+    }
+
     /// - Returns: its summary; `nil` on a standby.
     package func run() async throws(PortError) -> String? {
         // Like a step, it uses the last good configuration.

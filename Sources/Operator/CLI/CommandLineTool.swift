@@ -80,6 +80,7 @@ package struct CommandLineTool: Sendable {
             if let meant = Self.likelyCommand(in: arguments) ?? Self.option(missing, misspeltIn: arguments) {
                 lines.insert("Did you mean '\(meant)'?", at: 1)
             }
+            lines.insert(contentsOf: Self.alternatives(to: arguments), at: 1)
             environment.terminal.writeError(lines.joined(separator: "\n") + "\n")
             return code(.usage)
         }
@@ -100,6 +101,18 @@ package struct CommandLineTool: Sendable {
 }
 
 extension CommandLineTool {
+    /// The argument of `backup` or `restore` may be meant as an application, or as a file of Holdfast's own data.
+    private static func alternatives(to arguments: [String]) -> [String] {
+        let ownData: [String] = [ControlPlaneCommand._commandName] + arguments
+        guard (try? HoldfastCommand.parseAsRoot(ownData)) is any RunnableCommand else { return [] }
+        let form: String =
+            arguments.first == "backup" ? "backup [--application NAME | --plan FILE]" : "restore [NAME] --to TIME"
+        return [
+            "For an application's data: holdfast \(form)",
+            "For Holdfast's own data: holdfast \(ownData.map(ShellText.word).joined(separator: " "))",
+        ]
+    }
+
     /// Suggests a command for an unknown word, such as `plan lint` for `lint`. The parser itself only suggests options.
     private static func likelyCommand(in arguments: [String]) -> String? {
         var command: any ParsableCommand.Type = HoldfastCommand.self

@@ -8,17 +8,17 @@ import Reports
 struct DrillCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "drill",
-        abstract: "Lists drills, shows overdue ones, and runs one now.",
+        abstract: "Tests that the backups can be restored; lists and runs other drills.",
         discussion: """
             A drill tests one of the plan's recovery procedures while everything is healthy. If the procedure moves \
             the application to another region, the drill also moves it back.
             """,
-        subcommands: [DrillListCommand.self, DrillDueCommand.self, DrillRunCommand.self],
-        defaultSubcommand: DrillListCommand.self
+        subcommands: [DrillRestoreCommand.self, DrillListCommand.self, DrillDueCommand.self, DrillRunCommand.self],
+        defaultSubcommand: DrillRestoreCommand.self
     )
 }
 
-/// `holdfast drill list`, and `holdfast drill` alone.
+/// `holdfast drill list`.
 private struct DrillListCommand: StandaloneCommand {
     static let configuration = CommandConfiguration(
         commandName: "list",

@@ -27,14 +27,16 @@ struct HoldfastCommand: ParsableCommand {
             CommandGroup(
                 name: "Prepare",
                 subcommands: [
-                    PlanCommand.self, DrillCommand.self, ScheduleCommand.self, PruneCommand.self, DNSCommand.self,
+                    PlanCommand.self, BackupCommand.self, DrillCommand.self, ScheduleCommand.self, PruneCommand.self,
+                    DNSCommand.self,
                     NotifyCommand.self,
                 ]
             ),
             CommandGroup(
                 name: "Act",
                 subcommands: [
-                    FailoverCommand.self, SwitchoverCommand.self, FailbackCommand.self, RunCommand.self,
+                    RestoreCommand.self, UndoCommand.self, FailoverCommand.self, SwitchoverCommand.self,
+                    FailbackCommand.self, RunCommand.self,
                     RecoverCommand.self,
                     ApproveCommand.self, RejectCommand.self, FreezeCommand.self, UnfreezeCommand.self,
                     PauseCommand.self, ResumeCommand.self,
@@ -47,7 +49,7 @@ struct HoldfastCommand: ParsableCommand {
             CommandGroup(
                 name: "Control plane",
                 subcommands: [
-                    AgentsCommand.self, ControllersCommand.self, BackupCommand.self, RestoreCommand.self,
+                    AgentsCommand.self, ControllersCommand.self, ControlPlaneCommand.self,
                     JournalCommand.self, DeclareCommand.self, BreakGlassCommand.self,
                 ]
             ),
@@ -73,11 +75,14 @@ extension HoldfastCommand {
         "console": "Open the web console",
         "recovery-points": "List the backups of an application's data",
         "plan": "Lint, apply, compare or import a plan",
-        "drill": "Run or list drills",
+        "backup": "Back up an application's data now",
+        "drill": "Test that the backups can be restored, or run another drill",
+        "restore": "Restore an application's data to an earlier time",
+        "undo": "Put back the data that a restore has replaced",
         "failover": "Move an application out of a failed region",
         "switchover": "Move it between healthy regions",
         "failback": "Move it back to its home region",
-        "run": "Run a scenario, such as a restore of an application's data",
+        "run": "Run any scenario of a plan",
         "recover": "Rebuild a Compose application on a blank server",
         "approve": "Answer yes to a runbook's question",
         "reject": "Answer no",
@@ -85,9 +90,7 @@ extension HoldfastCommand {
         "executions": "Follow, retry, abort or undo the run of a runbook",
         "report": "Print the report of a drill, a recovery or an incident",
         "agents": "List or drain agents",
-        "controllers": "List, add or replace controllers",
-        "backup": "Back up Holdfast's own data, not an application's",
-        "restore": "Restore Holdfast's own data; for an application's, use run",
+        "control-plane": "Back up or restore Holdfast's own data",
     ]
 
     private static var overview: String {
@@ -106,8 +109,7 @@ extension HoldfastCommand {
             GET STARTED:
               holdfast init                       Set up a cluster, then: holdfast check
               holdfast init --repository REPO     Back up a database or a Compose project
-              holdfast ready PLAN.yaml            Check a plan here, without a cluster
-              holdfast drill run PLAN.yaml DRILL  Rehearse that plan
+              holdfast restore --to TIME          Restore it
 
             USAGE: holdfast COMMAND [OPTIONS] | holdfast help COMMAND | holdfast --version
 

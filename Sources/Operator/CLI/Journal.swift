@@ -190,7 +190,7 @@ private struct JournalExportCommand: RunnableCommand {
         abstract: "Exports the undamaged records of a stopped controller's journal to a new file.",
         discussion: """
             The journal holds the cluster's plans and history. Export it when etcd or the controller's database is \
-            damaged or lost, and there is no newer backup. holdfast restore reads the file, \
+            damaged or lost, and there is no newer backup. holdfast control-plane restore reads the file, \
             which has one JSON object a line. The journal itself is not changed.
             """
     )
@@ -224,7 +224,7 @@ private struct JournalImportCommand: RunnableCommand {
             """
     )
 
-    @Argument(help: "A file from holdfast backup or holdfast journal export.") var file: String
+    @Argument(help: "A file from holdfast control-plane backup or holdfast journal export.") var file: String
     @Option(help: "The controller's data directory; it may be missing.") var dataDir = "/var/lib/holdfast/controller"
     @Option(help: ArgumentHelp("The id of this controller.", valueName: "id")) var controller: ControllerID
     @OptionGroup var output: OutputOptions

@@ -12,7 +12,7 @@ struct RecoveryPointsCommand: StandaloneCommand {
         abstract: "Lists the backups and time ranges that can be restored in each region.",
         discussion: """
             Use it before a restore. It shows what the plan's backup checks have last found, and when each backup was \
-            last restored successfully. Pass a backup or a time to the plan's restore scenario with holdfast run --input.
+            last restored successfully. Pass a backup or a time to holdfast restore --to.
             """
     )
 

@@ -17,9 +17,8 @@ struct RunCommand: StandaloneCommand, OperatorCommandSource {
             After a manual run, health checks cannot trigger the same scenario until the plan's cool_down period has \
             passed. A run with --restore-only does not count.
 
-            For a restore, choose a backup or a time from holdfast recovery-points, and pass it with --input. The dry \
-            run shows how much data would be lost. If that exceeds the scenario's RPO (by default the plan's), you \
-            must pass --accept-loss. To undo a restore: holdfast executions undo.
+            The dry run of a restore shows how much data would be lost. If that exceeds the scenario's RPO (by default \
+            the plan's), you must pass --accept-loss. holdfast restore is shorter, and asks before it replaces anything.
 
             In a cluster, this command refuses a scenario that moves the application to another region. Use holdfast \
             failover or holdfast switchover for that.
@@ -190,13 +189,14 @@ struct ExecutionsUndoCommand: StandaloneCommand, OperatorCommandSource {
 }
 
 extension OutputOptions {
-    /// Starts a runbook that moves nothing, or prints its dry run.
-    fileprivate func run(
+    /// Starts a runbook that moves nothing, or prints its dry run. `review` may change the command before it is sent.
+    func run(
         _ command: OperatorCommand,
         on cluster: Cluster,
         following follow: Bool,
         isVerbose: Bool,
-        in environment: CommandEnvironment
+        in environment: CommandEnvironment,
+        review: (OperatorCommand) async throws(CommandFailure) -> OperatorCommand = { $0 }
     ) async throws(CommandFailure) {
         let follower = ExecutionFollower(cluster, isSilent: output == .json, isVerbose: isVerbose, in: environment)
         let unseen: UnseenRun? = RunRequest(command).flatMap { UnseenRun(of: $0.application, in: environment) }
@@ -209,7 +209,7 @@ extension OutputOptions {
         let answer: OperatorAnswer
         do throws(CommandFailure) {
             answer = try await cluster.send(
-                cluster.resolvingTimes(in: command, now: environment.now),
+                review(cluster.resolvingTimes(in: command, now: environment.now)),
                 withSecretsFrom: environment
             )
         } catch {

@@ -11,7 +11,10 @@ struct BackupFiles: Backups {
 
     func verify(_ path: String) throws(PortError) -> BackupCheck {
         guard let header = try RestoredJournal(backup: path).header else {
-            throw PortError(.rejected, "\(path) is an export of a journal, not a backup: make one with holdfast backup")
+            throw PortError(
+                .rejected,
+                "\(path) is an export of a journal, not a backup: make one with holdfast control-plane backup"
+            )
         }
         return BackupCheck(cluster: header.cluster, head: header.head)
     }

@@ -19,7 +19,7 @@ struct InvocationTests {
         "holdfast approve Q-1 --input a=…@  or  holdfast reject Q-1@",
         #"holdfast freeze --reason 'it'\''s; holdfast status'@, then wait"#,
         "holdfast failover shop --override readiness,skew --reason x --dry-run@ shows it",
-        "use holdfast failover", "holdfast restore a.backup --reason x", "holdfast status --config other",
+        "use holdfast failover", "holdfast control-plane restore a.backup --reason x", "holdfast status --config other",
         "another holdfast is using /etc/holdfast status", "holdfast ready shop.yaml", "holdfast-agent backup list main",
     ])
     func printedCommandsNameTheSameCluster(text: String) {

@@ -89,7 +89,7 @@ struct RestoreTests {
     @Test func aBackupIsTakenPageByPage() async throws {
         let rotation = RecordingBackups()
         let run = try await (try Bench([Self.controller(records: 5)], backups: rotation)).runAsOperator([
-            "backup", "b.hfb",
+            "control-plane", "backup", "b.hfb",
         ])
         #expect(run.code == 0, "\(run.error)")
         #expect(rotation.logged == ["b.hfb of test", "sealed at 5"])
@@ -99,7 +99,7 @@ struct RestoreTests {
     @Test func aBackupThatCannotBeFinishedLeavesNoFile() async throws {
         let rotation = RecordingBackups()
         let short = Self.controller(records: 5, ends: 3)
-        let run = try await (try Bench([short], backups: rotation)).runAsOperator(["backup", "b.hfb"])
+        let run = try await (try Bench([short], backups: rotation)).runAsOperator(["control-plane", "backup", "b.hfb"])
         #expect(run.code == 1)
         #expect(rotation.logged == ["b.hfb of test", "discarded"])
     }
@@ -108,7 +108,8 @@ struct RestoreTests {
         let rotation = RecordingBackups()
         let bench = try Bench(backups: rotation, environment: ["SUDO_USER": "ann", "USER": "root"])
         let message = [
-            "restore", "b.hfb", "--config", "c.yaml", "--controllers", "c1", "c2", "c3", "--reason", "all is lost",
+            "control-plane", "restore", "b.hfb", "--config", "c.yaml", "--controllers", "c1", "c2", "c3", "--reason",
+            "all is lost",
         ]
         let run = await bench.run(message)
         #expect(run.code == 0, "\(run.error)")
@@ -121,7 +122,9 @@ struct RestoreTests {
 
     @Test func restoreOverARunningControllerIsRefused() async throws {
         let rotation = RecordingBackups(refusal: PortError(.conditionFailed, "a controller is running"))
-        let run = await (try Bench(backups: rotation)).run(["restore", "b.hfb", "--config", "c.yaml", "--reason", "x"])
+        let run = await (try Bench(backups: rotation)).run([
+            "control-plane", "restore", "b.hfb", "--config", "c.yaml", "--reason", "x",
+        ])
         #expect(run.code == 3)
         #expect(run.error.contains("a controller is running"))
     }
@@ -146,7 +149,7 @@ struct RestoreTests {
     }
 
     @Test func aDamagedBackupFails() async throws {
-        let run = await (try Bench(backups: RecordingBackups())).run(["backup", "verify", "b.hfb"])
+        let run = await (try Bench(backups: RecordingBackups())).run(["control-plane", "backup", "verify", "b.hfb"])
         #expect(run.code == 1)
         #expect(run.error.contains("b.hfb is damaged"))
     }

@@ -51,7 +51,7 @@ struct ClusterBackupsTests {
         let problems: [String] = Lint.findings(in: plan).filter { $0.severity != .note }.map { $0.message }
         #expect(problems == [])
         let limits: [String] = plan.scenarios.map { "\($0.id) \(plan.objectives(of: $0).rpo?.text ?? "")" }
-        #expect(limits == ["region-failure 1m", "switchover 1m", "restore-test 15m", "restore 15m"])
+        #expect(limits == ["region-failure 1m", "switchover 1m", "restore-test 15m", "restore 15m", "backup 15m"])
         let check: CheckDefinition = try #require(plan.check("backups"))
         #expect(!check.isCritical && check.measures == nil)
     }

@@ -190,7 +190,7 @@ extension EtcdClient {
 
     /// What to do about an etcd that has lost writes (safety contract, 3.1 rule 8).
     static let rollbackRemedy =
-        "stop every controller, save the newest journal with holdfast journal export, start an empty etcd, and run holdfast restore"
+        "stop every controller, save the newest journal with holdfast journal export, start an empty etcd, and run holdfast control-plane restore"
 
     /// The message of the error for a response that is too long.
     static let tooLong = "an answer of etcd is longer than \(maxResponseSize >> 20) MiB"

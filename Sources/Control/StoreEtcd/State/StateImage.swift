@@ -41,7 +41,10 @@ struct StateImage: Sendable {
             present.insert(part)
         } else {
             guard part.mayVanish || !present.contains(part) else {
-                throw PortError(.damaged, "the key \(part) in etcd was deleted: restore it (holdfast restore)")
+                throw PortError(
+                    .damaged,
+                    "the key \(part) in etcd was deleted: restore it (holdfast control-plane restore)"
+                )
             }
             if case .opinion(let controller) = part { state.snapshot.publications[controller] = nil }
             present.remove(part)
@@ -108,14 +111,14 @@ struct StateImage: Sendable {
     private func unreadable(_ part: Part) -> PortError {
         PortError(
             .damaged,
-            "the key \(part) in etcd cannot be read: a newer version wrote it (use that one), or another program (holdfast restore)"
+            "the key \(part) in etcd cannot be read: a newer version wrote it (use that one), or another program (holdfast control-plane restore)"
         )
     }
 
     private func goneBack(_ part: Part) -> PortError {
         PortError(
             .damaged,
-            "the key \(part) in etcd went back to an older value: another program wrote it. Run holdfast restore"
+            "the key \(part) in etcd went back to an older value: another program wrote it. Run holdfast control-plane restore"
         )
     }
 

@@ -85,7 +85,7 @@ struct EtcdJournal: Sendable {
     }
 
     static func damage(_ damage: JournalDamage) -> PortError {
-        PortError(.damaged, "the journal in etcd is damaged: \(damage). Run holdfast restore")
+        PortError(.damaged, "the journal in etcd is damaged: \(damage). Run holdfast control-plane restore")
     }
 }
 

@@ -42,7 +42,7 @@ extension Alerting {
                 details: claims.map { claim in
                     "agent \(claim.agent) knows epoch \(claim.epoch), the store has \(assignment.epoch)"
                 } + [
-                    "if the store was set back to an older state: stop the controllers and run holdfast restore with the last backup",
+                    "if the store was set back to an older state: stop the controllers and run holdfast control-plane restore with the last backup",
                     "if an agent is wrong: holdfast agents drain \(claims[0].agent) --reason …",
                 ]
             )

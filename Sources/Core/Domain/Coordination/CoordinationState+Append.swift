@@ -43,7 +43,7 @@ extension CoordinationState {
         case .setChanged(let set, _, _): try change(to: set)
         case .restored:
             throw StoreRefusal(
-                "a running controller cannot return to a backup: stop all controllers and run holdfast restore"
+                "a running controller cannot return to a backup: stop all controllers and run holdfast control-plane restore"
             )
         }
     }

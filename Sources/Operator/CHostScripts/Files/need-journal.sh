@@ -3,4 +3,4 @@
 # this text from existing bundles.
 : "${root?}"
 
-[ -s "$root/var/lib/holdfast/controller/coordination.sqlite" ] || fail "the controller has no journal. On the first set-up, run the cluster directory's script 'history' here; on a replacement host, run holdfast restore. Then run this bundle again"
+[ -s "$root/var/lib/holdfast/controller/coordination.sqlite" ] || fail "the controller has no journal. On the first set-up, run the cluster directory's script 'history' here; on a replacement host, run holdfast control-plane restore. Then run this bundle again"

@@ -29,7 +29,7 @@ extension Agenda {
         return result.withLock { $0 }
     }
 
-    private static func read(in session: StandaloneSession) async throws(CommandFailure) -> Agenda {
+    static func read(in session: StandaloneSession) async throws(CommandFailure) -> Agenda {
         let plan: Plan = session.plan
         var agenda: Agenda = Agenda(of: plan)
         do throws(CommandFailure) {

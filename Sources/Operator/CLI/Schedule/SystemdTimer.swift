@@ -2,6 +2,7 @@ import AgentFile
 import Client
 import Cryptography
 import Domain
+import FoundationEssentials
 import Setup
 
 /// The systemd units that call `holdfast schedule run` for one plan.
@@ -11,9 +12,25 @@ struct SystemdTimer {
     private let host: any StandaloneHost
 
     init(of application: ApplicationID, _ paths: StandalonePaths, on host: any StandaloneHost) {
-        name = "holdfast-schedule-\(application)"
+        name = "\(Self.prefix)\(application)"
         self.paths = paths
         self.host = host
+    }
+
+    /// The plans that have a timer on this host, and whether each has its journal in the default place.
+    static func plans(of application: ApplicationID?) -> [(file: String, hasDefaultState: Bool)] {
+        let units: [String] = ((try? FileManager.default.contentsOfDirectory(atPath: directory)) ?? []).filter { unit in
+            application.map { unit == "\(prefix)\($0).service" }
+                ?? (unit.hasPrefix(prefix) && unit.hasSuffix(".service"))
+        }
+        return units.sorted().compactMap { unit in
+            guard let text = try? TextFile.read("\(directory)/\(unit)"), let file = plan(in: text) else { return nil }
+            return (file, !text.contains("--state-dir"))
+        }
+    }
+
+    private static func plan(in service: String) -> String? {
+        service.hasPrefix(mark) ? String(service.dropFirst(mark.count).prefix { !$0.isNewline }) : nil
     }
 
     var isInstalled: Bool { TextFile.exists(file("timer")) }
@@ -61,9 +78,10 @@ struct SystemdTimer {
     /// A copy of the plan, such as that of staging, must not end the backups of the original.
     private func requireOwnUnits() throws(CommandFailure) {
         guard TextFile.exists(file("service")) else { return }
-        let first: String = String(try TextFile.read(file("service")).prefix(while: { !$0.isNewline }))
-        let owner: String = String(first.dropFirst(Self.mark.count))
-        if first.hasPrefix(Self.mark), owner == paths.plan || !TextFile.exists(owner) { return }
+        if let owner = Self.plan(in: try TextFile.read(file("service"))), owner == paths.plan || !TextFile.exists(owner)
+        {
+            return
+        }
         throw CommandFailure(
             .refused,
             "\(file("service")) belongs to another plan; remove that schedule, or rename this application"
@@ -115,7 +133,9 @@ struct SystemdTimer {
         throw CommandFailure(.failed, "\(words.joined(separator: " ")) failed: \(answer.lines.joined(separator: "; "))")
     }
 
-    private func file(_ kind: String) -> String { "/etc/systemd/system/\(name).\(kind)" }
+    private func file(_ kind: String) -> String { "\(Self.directory)/\(name).\(kind)" }
 
+    private static let directory: String = "/etc/systemd/system"
+    private static let prefix: String = "holdfast-schedule-"
     private static let mark: String = "# The schedule of "
 }

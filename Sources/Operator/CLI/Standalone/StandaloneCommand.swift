@@ -2,6 +2,7 @@ import ArgumentParser
 import Client
 import Domain
 import FoundationEssentials
+import Setup
 
 /// A command that also works on a plan file, without a cluster.
 protocol StandaloneCommand: RunnableCommand, Sendable {
@@ -12,6 +13,8 @@ protocol StandaloneCommand: RunnableCommand, Sendable {
     var access: JournalAccess { get }
     /// Whether a copy of the journal will do while a run has the lock.
     var onlyReads: Bool { get }
+    /// Whether it stops a drill that the schedule runs.
+    var preemptsDrills: Bool { get }
 
     /// By default the same as with a cluster. That suits commands that only read the journal.
     func run(standalone session: StandaloneSession) async throws(CommandFailure)
@@ -21,6 +24,7 @@ extension StandaloneCommand {
     var subject: ApplicationID? { nil }
     var access: JournalAccess { .exclusive }
     var onlyReads: Bool { false }
+    var preemptsDrills: Bool { self is any OperatorCommandSource }
 
     func run(standalone session: StandaloneSession) async throws(CommandFailure) {
         try await run(in: session.environment)
@@ -28,7 +32,7 @@ extension StandaloneCommand {
 
     /// The plan file to work on; `nil` if the command is for a cluster.
     func planFile(in environment: CommandEnvironment) throws(CommandFailure) -> String? {
-        let file: String? = namedOrUsedPlan(in: environment)
+        let file: String? = try namedOrUsedPlan(in: environment)
         guard file != nil || standalone.stateDir == nil else { throw .standaloneOnly }
         if file != nil, let option = connection.givenOption {
             throw CommandFailure(
@@ -39,7 +43,7 @@ extension StandaloneCommand {
         return file
     }
 
-    private func namedOrUsedPlan(in environment: CommandEnvironment) -> String? {
+    private func namedOrUsedPlan(in environment: CommandEnvironment) throws(CommandFailure) -> String? {
         if let plan = standalone.plan { return plan }
         let hasCluster: Bool = connection.namesCluster(in: environment)
         if let name = subject?.rawValue {
@@ -47,7 +51,25 @@ extension StandaloneCommand {
             let hasExtension: Bool = PlanCommands.hasExtension(name)
             if name.contains("/") || hasExtension && (!hasCluster || TextFile.exists(name)) { return name }
         }
-        return hasCluster ? nil : planUsedHere
+        guard !hasCluster else { return nil }
+        if let plan = planUsedHere { return plan }
+        guard environment.host != nil, let plan = try scheduledPlan() else { return nil }
+        environment.complain("plan", plan, .faint)
+        return plan
+    }
+
+    /// The plan whose timer is installed on this host. Beside another plan, such as that of staging, it is not assumed.
+    private func scheduledPlan() throws(CommandFailure) -> String? {
+        let plans: [(file: String, hasDefaultState: Bool)] = SystemdTimer.plans(of: subject)
+        guard plans.count <= 1 else {
+            let files: String = plans.map(\.file).joined(separator: ", ")
+            throw CommandFailure(.usage, "this host has several plans; choose one with --plan: \(files)")
+        }
+        guard let plan = plans.first, plan.hasDefaultState, standalone.stateDir == nil else { return nil }
+        let names: [String] = (try? FileManager.default.contentsOfDirectory(atPath: ".")) ?? []
+        let stems: [String] = names.compactMap { $0.wholeMatch(of: /(.*)\.commands\.ya?ml/).map { String($0.1) } }
+        let isAlone: Bool = stems.allSatisfy { plan.file.hasPrefix($0.asAbsolutePath + ".") }
+        return isAlone ? plan.file : nil
     }
 
     /// The plan that has run in the working directory, if there is no doubt which.

@@ -65,15 +65,9 @@ extension StandaloneRun {
                 ofLosing: point,
                 until: session.environment.now
             ),
-            try await !accepts(denial)
+            try await !preview.accepts(denial)
         else { return }
         throw CommandFailure(.refused, "denied: \(denial)")
-    }
-
-    func accepts(_ loss: Denial) async throws(CommandFailure) -> Bool {
-        guard let prompts = Prompts(session) else { return false }
-        session.print([StyledText(loss.reason, .warning)])
-        return try await prompts.confirms("Accept this loss?")
     }
 
     /// The operator names the region, so that a repeated command cannot move the application back.

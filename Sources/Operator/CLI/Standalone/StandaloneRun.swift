@@ -20,6 +20,8 @@ struct StandaloneRun {
     var stoppedRegion: RegionID?
     var isDryRun: Bool = false
     var isVerbose: Bool = false
+    /// What an operator at a terminal is asked after the preview.
+    var question: String?
 
     static let noReason: String = "no reason given"
 
@@ -163,6 +165,7 @@ struct StandaloneRun {
         let began: String = open.state.startedAt.map { ", which began \(session.environment.times.relative($0))" } ?? ""
         session.print([StyledText("resuming \(open.id)\(began)")])
         try await requireAcceptedLoss(of: open.state, state.plan)
+        try await preview.confirm(question)
         // The old side may have come back since.
         if header.isMove { try await confirmStopped(header.source, before: header.target) }
         if reason != Self.noReason, reason != header.order?.reason {
@@ -321,7 +324,7 @@ struct StandaloneRun {
         case .undo(let execution):
             try await giveSecrets(among: scenario.inputs, of: scenario.id, application)
             var accepted: Duration?
-            _ = try await preview { loss in
+            _ = try await showDryRun { loss in
                 accepted = loss
                 return .undo(execution, reason: reason, dryRun: true, acceptedLoss: loss)
             }
@@ -345,7 +348,7 @@ struct StandaloneRun {
             }
             var run = RunRequest(scenario.id, application: application, reason: reason, dryRun: true)
             (run.inputs, run.restoreOnly, run.overrides) = (values, restoreOnly, overrides)
-            _ = try await preview { loss in
+            _ = try await showDryRun { loss in
                 run.acceptedLoss = loss
                 return run.command
             }
@@ -369,7 +372,7 @@ struct StandaloneRun {
             inputs: values
         )
         move.standalone = StandaloneMove(scenario: scenario.id)
-        let body: OperatorView? = try await preview { loss in
+        let body: OperatorView? = try await showDryRun { loss in
             move.acceptedLoss = loss
             return .move(move)
         }
@@ -381,36 +384,20 @@ struct StandaloneRun {
         return .move(move)
     }
 
-    /// Shows a dry run. At a terminal, the operator may accept a loss that is its only denial.
-    private func preview(_ command: (_ acceptedLoss: Duration?) -> OperatorCommand) async throws(CommandFailure)
+    var preview: Preview { Preview(environment: session.environment, output: session.output, isDryRun: isDryRun) }
+
+    private func showDryRun(_ command: (_ acceptedLoss: Duration?) -> OperatorCommand) async throws(CommandFailure)
         -> OperatorView?
     {
-        var loss: Duration? = acceptedLoss
-        while true {
-            do throws(CommandFailure) {
-                let answer: OperatorAnswer = try await session.cluster.send(command(loss))
-                if case .run(var view) = answer.body {
-                    if isOnBlankServer { try view.reviewOnBlankServer(isLatest: inputs["to"] == "latest") }
-                    session.print(RunText.lines(view, isDryRun: isDryRun))
-                }
-                if case .move(var view) = answer.body {
-                    view.isDryRun = isDryRun
-                    session.print(MoveText.lines(view))
-                    if !isDryRun { view.warnings?.forEach(session.environment.warn) }
-                }
-                if isDryRun { try session.output.confirm(answer, in: session.environment) }
-                return answer.body
-            } catch {
-                var denials: [Denial] = []
-                if case .run(let view) = error.view {
-                    denials = view.denials
-                    view.restores?.flatMap(\.warnings).forEach(session.environment.warn)
-                }
-                if case .move(let view) = error.view { denials = view.denials }
-                guard !isDryRun, denials.count == 1, let offer = denials[0].acceptLoss, try await accepts(denials[0])
-                else { throw error }
-                loss = offer
+        let view: OperatorView? = try await preview.show(accepting: acceptedLoss) { loss async throws(CommandFailure) in
+            var answer: OperatorAnswer = try await session.cluster.send(command(loss))
+            if isOnBlankServer, case .run(var view) = answer.body {
+                try view.reviewOnBlankServer(isLatest: inputs["to"] == "latest")
+                answer.body = .run(view)
             }
-        }
+            return answer
+        }.view
+        try await preview.confirm(question)
+        return view
     }
 }

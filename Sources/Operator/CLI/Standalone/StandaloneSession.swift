@@ -96,7 +96,7 @@ struct StandaloneSession: Sendable {
         paths = StandalonePaths(plan: file, application: plan.application, stateDirectory: commands.stateDirectory)
         reopen = { () throws(CommandFailure) in try StandaloneSession(command, file, open, base) }
         try Self.requireNotMoved(plan.application, paths)
-        if command is any OperatorCommandSource, base.host?.interruptScheduledDrill(paths) == true {
+        if command.preemptsDrills, base.host?.interruptScheduledDrill(paths) == true {
             base.warn("a scheduled drill was running, and has been stopped")
         }
         do throws(PortError) {

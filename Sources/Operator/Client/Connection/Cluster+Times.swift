@@ -56,7 +56,7 @@ extension Cluster {
 }
 
 extension Scenario {
-    fileprivate func backups(restoredTo input: InputID) -> [BackupName] {
+    package func backups(restoredTo input: InputID) -> [BackupName] {
         runbook.map(\.action).filter { action in
             action.with[BackupAction.target]?.scalarText.flatMap { try? Template($0) }?.onlyPath
                 == .input(input.rawValue)

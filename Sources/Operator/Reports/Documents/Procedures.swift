@@ -123,7 +123,7 @@ struct Procedures {
         ]
         let end: Document.Prose = [
             "Afterwards do not simply start the controllers: they would route customers back. Restore them with ",
-            .code("holdfast restore"), " and ",
+            .code("holdfast control-plane restore"), " and ",
             .code("holdfast declare"), ", as ", .code("/usr/share/doc/holdfast/guide/on-call/control-plane.md"),
             " says.",
         ]

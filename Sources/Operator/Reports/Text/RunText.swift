@@ -52,8 +52,9 @@ package enum RunText {
 
 extension ExecutionView {
     /// Whether it has ended after it began to switch to restored data in place.
-    package var canBeUndone: Bool {
-        state == .ended && source == target
-            && steps.contains { $0.uses == BackupAction.switchOver.name && $0.attempt > 0 }
+    package var canBeUndone: Bool { state == .ended && hasSwitchedData }
+
+    package var hasSwitchedData: Bool {
+        source == target && steps.contains { $0.uses == BackupAction.switchOver.name && $0.attempt > 0 }
     }
 }

@@ -297,12 +297,12 @@ struct BackupInit {
         if let archiving {
             schedule = outline.directories.isEmpty ? "every day" : "every day (of files \(schedule))"
             lines.append(StyledText("\(archiving). To restore the whole server to any second:"))
-            lines.append(StyledText("  holdfast run \(plan) restore --input to=TIME", .strong))
+            lines.append(StyledText("  holdfast restore \(plan) --to TIME", .strong))
         }
         let hasLog: Bool = outline.project?.survey.hasLog == true && outline.settings.every < .seconds(3600)
         if hasLog {
             lines.append(StyledText("To restore its databases to any second of the last day:"))
-            lines.append(StyledText("  holdfast run \(plan) restore --input to=TIME", .strong))
+            lines.append(StyledText("  holdfast restore \(plan) --to TIME", .strong))
         }
         let timer: String =
             isScheduled

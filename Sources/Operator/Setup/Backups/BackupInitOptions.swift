@@ -190,5 +190,5 @@ extension InitCommand {
 }
 
 extension String {
-    var asAbsolutePath: String { URL(fileURLWithPath: self).standardizedFileURL.path }
+    package var asAbsolutePath: String { URL(fileURLWithPath: self).standardizedFileURL.path }
 }

@@ -108,6 +108,25 @@ struct LocalMachine: StandaloneHost {
         if !all.isEmpty { try? await Task.sleep(for: min(rest, .seconds(2))) }
     }
 
+    func backups(of plan: Plan, _ paths: StandalonePaths, in region: RegionID, takingOver: Bool) throws(CommandFailure)
+        -> [PendingBackup]
+    {
+        let all: [ScheduledBackup]
+        do throws(PortError) { all = try CommandsFile(paths, of: plan).capabilities(in: region).scheduledBackups } catch
+        {
+            throw CommandFailure(.failed, error.message)
+        }
+        return all.map { backup in
+            PendingBackup(name: backup.schedule.name) { () async throws(CommandFailure) -> String in
+                do throws(PortError) {
+                    return try await (takingOver ? backup.takingOver : backup.atOnce).run() ?? "taken"
+                } catch {
+                    throw CommandFailure(.failed, error.message)
+                }
+            }
+        }
+    }
+
     func runSchedule(
         of plan: Plan,
         _ paths: StandalonePaths,

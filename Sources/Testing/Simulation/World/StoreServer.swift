@@ -77,7 +77,7 @@ final class StoreServer {
         appendedAt.removeSubrange(min(records, appendedAt.count)...)
     }
 
-    /// Restores a backup taken at or before this time, as `holdfast restore` does.
+    /// Restores a backup taken at or before this time, as `holdfast control-plane restore` does.
     func restore(asOf instant: Instant, at time: Timestamp) {
         let kept = max(firstBackup, appendedAt.firstIndex { $0 > instant } ?? journal.count)
         _ = restore(keeping: kept, by: ["ada"], reason: "all was lost", at: time)

@@ -183,7 +183,7 @@ struct EtcdProbeTests {
         }
         let refusal = await #expect(throws: PortError.self) { try await store.campaign(scene.process) }
         #expect(refusal?.code == .unavailable, "the controller has to run on, to renew leases and to page")
-        #expect(refusal?.message.contains("holdfast restore") == true)
+        #expect(refusal?.message.contains("holdfast control-plane restore") == true)
         await store.close()
     }
 }

@@ -218,9 +218,9 @@ class Cluster:
     # Backup and restore
 
     def restore(self, backup, name=CONTROLLER, *arguments):
-        """`holdfast restore` where a controller is to run; a failure is returned."""
+        """`holdfast control-plane restore` where a controller is to run; a failure is returned."""
         seat = next(one for one in self.seats if one.id == name)
-        command = [self.tool.program, "restore", str(backup), "--config", str(self.directory / f"{name}.yaml"),
+        command = [self.tool.program, "control-plane", "restore", str(backup), "--config", str(self.directory / f"{name}.yaml"),
                    "--reason", "all was lost", "--by", "grace", *map(str, arguments)]
         return self.tool.answer(["nsenter", f"--net={seat.region.network}", *command])
 

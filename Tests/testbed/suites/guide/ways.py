@@ -69,7 +69,7 @@ WAYS = {
     "holdfast api": "timeout --preserve-status 3 {}",
     "holdfast approve": "asked; {}",
     "holdfast approve shop-3-rent-1": "at_manual_step; {}",
-    "holdfast backup verify": "[ -e holdfast.backup ] || holdfast backup holdfast.backup; {}; rm holdfast.backup",
+    "holdfast control-plane backup verify": "[ -e holdfast.backup ] || holdfast control-plane backup holdfast.backup; {}; rm holdfast.backup",
     "holdfast console": "timeout --preserve-status 3 {}",
     "holdfast drill due": "{} || [ $? = 1 ]",
     "holdfast drill run": "free; wait_for {}",
@@ -110,6 +110,7 @@ KUBERNETES = "deploy/kubernetes does it, on three clusters"
 PATRONI = "deploy/dev/suite patroni does it, with two Patroni clusters"
 UPGRADE = "deploy/dev/suite upgrade does it, on hosts with systemd"
 STANDALONE = "deploy/end-to-end --standalone does it; in the laboratory, a cluster guards the application"
+EVERYDAY = "deploy/end-to-end --standalone and deploy/dev/suite patroni do it, and have backups"
 #: Why others are not run, by how they begin. `deploy/dev/suite commands` compares their words with the program all the same.
 NOT_RUN = {
     "deploy/test": "it is run for every commit",
@@ -141,13 +142,13 @@ NOT_RUN = {
     "holdfast plan import": "Tests/Operator/CLITests does it, and has the document",
     "holdfast recover recovery-sheet.yaml": STANDALONE,
     "holdfast prune": STANDALONE,
-    "holdfast restore": "all_of_etcd_is_lost_and_a_backup_restored does it",
+    "holdfast control-plane restore": "all_of_etcd_is_lost_and_a_backup_restored does it",
     "holdfast change-address": "deploy/dev/suite operations does it, on hosts with systemd",
     "holdfast rotate-secret": "deploy/dev/suite operations does it, on hosts with systemd",
     "holdfast uninstall": "deploy/dev/suite operations does it, on hosts with systemd",
     "deploy/kubernetes": "deploy/dev/prove runs all scenarios",
-    "holdfast backup before-upgrade.backup": UPGRADE,
-    "holdfast backup verify before-upgrade.backup": UPGRADE,
+    "holdfast control-plane backup before-upgrade.backup": UPGRADE,
+    "holdfast control-plane backup verify before-upgrade.backup": UPGRADE,
     "holdfast init --kubernetes": KUBERNETES,
     "holdfast init acme --kubernetes": KUBERNETES,
     "holdfast plan apply acme/kubernetes/lease.yaml": KUBERNETES,
@@ -155,8 +156,9 @@ NOT_RUN = {
     "holdfast switchover shop --to west": KUBERNETES,
     "holdfast render-stack": "deploy/dev/suite stacks does it, with a stand-in for AWS",
     "holdfast plan apply acme/printapp.yaml": "deploy/dev/suite stacks does it, with a stand-in for AWS",
-    "holdfast run shop restore": "deploy/dev/suite applications does it, and makes the backups",
-    "holdfast drill run shop weekly --reason WHY": "deploy/dev/suite operations does it, and takes the backups",
+    "holdfast backup": EVERYDAY,
+    "holdfast restore": EVERYDAY,
+    "holdfast undo": EVERYDAY,
     "holdfast agent": STANDALONE,
     "holdfast console shop.yaml": STANDALONE,
     "holdfast drill run shop.yaml": STANDALONE,

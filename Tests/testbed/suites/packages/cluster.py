@@ -223,7 +223,7 @@ def the_loss_of_the_primary_moves_the_shop(cluster: SystemdCluster) -> None:
 def controllers_keep_backups(cluster: SystemdCluster) -> None:
     host = cluster.host(EAST[1])
     end = time.monotonic() + 400
-    while host.type("holdfast backup verify $(ls /var/lib/holdfast/controller/backups/*.backup | tail -n 1)").code != DONE:
+    while host.type("holdfast control-plane backup verify $(ls /var/lib/holdfast/controller/backups/*.backup | tail -n 1)").code != DONE:
         expect(time.monotonic() < end, "a whole backup is there after five minutes")
         time.sleep(5)
 

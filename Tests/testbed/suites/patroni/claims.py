@@ -141,7 +141,7 @@ def a_role_that_is_changed_by_hand_is_noticed(world: Guarded) -> None:
     world.settle()
     expect(not world.orders(began, standby), "a cluster that is promoted by hand takes no orders")
     change(active, {"host": world.leader(standby).address, "port": 5432})
-    world.wait("an alarm", lambda: "takes no writes" in world.holdfast("status", False).text)
+    world.wait("a page", lambda: "takes no writes" in world.holdfast("incidents", False).text)
     world.wait("the demotion", lambda: any(world.ask(host, "standby-leader") for host in world.members(active)))
     world.leader(active).do("holdfast-agent database promote main")
     world.settle()
@@ -153,10 +153,10 @@ def backups_follow_the_leader_and_can_be_restored(world: Guarded) -> None:
     world.switch_over(region)
     world.settle()
     world.sql(world.leader(region), "SET ROLE shop; CREATE TABLE prices AS SELECT 7 AS price", "shop")
-    world.leader(region).do("holdfast-agent backup take main")
-    world.holdfast("drill run shop weekly").must_be(DONE)
+    world.holdfast("backup").must_be(DONE, "main: took")
+    world.holdfast("drill").must_be(DONE)
     world.sql(world.leader(region), "DROP TABLE prices", "shop")
-    world.holdfast("run shop restore --input to=latest --reason dropped").must_be(DONE)
+    world.holdfast("restore --to latest").must_be(DONE, "restores:")
     world.settle()
     for host in world.servers:
         world.wait(f"the restored table on {host.label}", lambda host=host: world.sql(host, "SELECT to_regclass('prices')", "shop"))
@@ -165,6 +165,9 @@ def backups_follow_the_leader_and_can_be_restored(world: Guarded) -> None:
     world.switch_over(region)
     world.served(region)
     expect(not world.missing(region, began), "orders go to the restored database after an election")
+    world.settle()
+    world.holdfast("undo").must_be(DONE)
+    expect(not world.sql(world.leader(region), "SELECT to_regclass('prices')", "shop"), "the restore is undone")
 
 
 @dataclass(frozen=True)

@@ -142,8 +142,8 @@ def verify(cluster: UpgradeCluster, heading: str) -> None:
 
 #: By the page's headings, without their numbers.
 STEPS: dict[str, Callable[[UpgradeCluster, str], None]] = {
-    "Back up Holdfast": back_up,
     "Upgrade the CLI": upgrade_cli,
+    "Back up Holdfast": back_up,
     "Check the configuration": check_configuration,
     "Upgrade the controllers": upgrade_controllers,
     "Upgrade the other regions' agents": upgrade_other_agents,
@@ -223,7 +223,7 @@ def the_journal_of_both_releases_verifies(cluster: UpgradeCluster) -> None:
     records: list[dict[str, Any]] = cluster.journal(NEW_CLI)
     kept: int = len(cluster.old_records)
     expect(0 < kept < len(records) and records[:kept] == cluster.old_records, "the journal continues the previous release's")
-    cluster.desk.do("holdfast backup after.backup && for file in *.backup; do holdfast backup verify $file || exit; done")
+    cluster.desk.do("holdfast control-plane backup after.backup && for file in *.backup; do holdfast control-plane backup verify $file || exit; done")
     option: str = "--etcd /etc/holdfast/controller.yaml" if len(cluster.controllers) > 1 else ""
     for host in cluster.controllers:
         host.do("systemctl stop holdfast-controller")

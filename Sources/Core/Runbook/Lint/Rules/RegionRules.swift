@@ -93,7 +93,7 @@ struct ControllerRule: LintRule {
         let inside = context.servingRegions.filter { controllers.values.contains($0.id) }.map { region in
             let isTolerable: Bool = context.plan.fencing == .confirmed && !context.plan.movesAutomatically
             let remedy: String =
-                isTolerable ? "a failover from there needs holdfast restore first" : "move it elsewhere"
+                isTolerable ? "a failover from there needs holdfast control-plane restore first" : "move it elsewhere"
             let message = "the only controller is in \(region.id) and would fail with it; \(remedy)"
             return Finding(
                 context.plan.isSingleSite || isTolerable ? .warning : .error,

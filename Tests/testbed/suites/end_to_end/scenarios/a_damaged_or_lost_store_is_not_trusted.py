@@ -61,12 +61,12 @@ def a_damaged_journal_is_refused_and_saved(testbed: World) -> None:
 def a_backup_proves_itself(testbed: World) -> Path:
     """Without any controller."""
     tool, backup = testbed.cluster.tool, testbed.directory / "control-plane.backup"
-    testbed.operate("backup", backup).must_be(DONE, "is valid")
-    tool.try_offline("backup", "verify", backup).must_be(DONE, "controllers: c1")
-    testbed.operate("backup", backup).must_be(FAILED, "exists")
+    testbed.operate("control-plane", "backup", backup).must_be(DONE, "is valid")
+    tool.try_offline("control-plane", "backup", "verify", backup).must_be(DONE, "controllers: c1")
+    testbed.operate("control-plane", "backup", backup).must_be(FAILED, "exists")
     damaged = testbed.directory / "damaged.backup"
     damaged.write_bytes(backup.read_bytes().replace(b'"first"', b'"worst"', 1))
-    tool.try_offline("backup", "verify", damaged).must_be(FAILED, "is damaged")
+    tool.try_offline("control-plane", "backup", "verify", damaged).must_be(FAILED, "is damaged")
     testbed.cluster.restore(backup).must_be(REFUSED, "holds a store already")
     return backup
 

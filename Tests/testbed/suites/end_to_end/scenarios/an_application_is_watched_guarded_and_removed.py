@@ -99,7 +99,7 @@ def its_plan_is_removed_once_it_has_no_fence(testbed: World) -> None:
 def its_name_continues_after_a_restore(testbed: World) -> None:
     backup = testbed.directory / "holdfast.backup"
     testbed.journal.is_over.set()
-    testbed.operate("backup", backup).must_be(DONE)
+    testbed.operate("control-plane", "backup", backup).must_be(DONE)
     testbed.cluster.units.stop(CONTROLLER)
     shutil.rmtree(testbed.cluster.data_directory())
     restored = testbed.cluster.restore(backup).must_be(DONE)

@@ -18,7 +18,7 @@ def run(lab):
     # As long as that, restored controllers wait for what those before may have left to guardians.
     lab.begin(changed(PLAN, "handover: 1m", "handover: 10s"))
     backup = lab.directory / "control-plane.backup"
-    lab.operate("backup", backup).must_be(DONE, "is valid", "controllers: c1, c2, c3")
+    lab.operate("control-plane", "backup", backup).must_be(DONE, "is valid", "controllers: c1, c2, c3")
     # What comes after it, the restored controllers will not know.
     lab.order("freeze", APPLICATION, reason="after the backup").must_be(DONE)
     lab.order("unfreeze", APPLICATION, reason="after the backup").must_be(DONE)

@@ -3,8 +3,8 @@ import Client
 import Domain
 import Ports
 
-/// `holdfast restore FILE`: runs on the host of a stopped controller.
-struct RestoreCommand: RunnableCommand {
+/// `holdfast control-plane restore FILE`: runs on the host of a stopped controller.
+struct ControlPlaneRestoreCommand: RunnableCommand {
     static let configuration = CommandConfiguration(
         commandName: "restore",
         abstract: "Restores Holdfast's own data from a backup, while no controller runs.",
@@ -22,7 +22,7 @@ struct RestoreCommand: RunnableCommand {
             """
     )
 
-    @Argument(help: "A file from holdfast backup or holdfast journal export.") var file: String
+    @Argument(help: "A file from holdfast control-plane backup or holdfast journal export.") var file: String
     @Option(help: ArgumentHelp("The configuration of this host's controller.", valueName: "controller.yaml"))
     var config = "/etc/holdfast/controller.yaml"
     @Option(

@@ -4,8 +4,18 @@ import Domain
 import OperatorAPI
 import Ports
 
-/// `holdfast backup`: groups its commands; without one it takes a backup.
-struct BackupCommand: ParsableCommand {
+/// `holdfast control-plane`.
+struct ControlPlaneCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "control-plane",
+        abstract: "Backs up and restores Holdfast's own data.",
+        discussion: "For your application's data, see holdfast backup and holdfast restore.",
+        subcommands: [ControlPlaneBackupCommand.self, ControlPlaneRestoreCommand.self]
+    )
+}
+
+/// `holdfast control-plane backup`: groups its commands; without one it takes a backup.
+private struct ControlPlaneBackupCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "backup",
         abstract: "Backs up Holdfast's own data while it runs, and verifies backups.",
@@ -18,14 +28,14 @@ struct BackupCommand: ParsableCommand {
     )
 }
 
-/// `holdfast backup FILE`.
+/// `holdfast control-plane backup FILE`.
 private struct BackupTakeCommand: RunnableCommand {
     static let configuration = CommandConfiguration(
         commandName: "take",
         abstract: "Backs up a running cluster to a new file.",
         discussion: """
             Run it regularly and after each change of a plan, and copy the file to another region: a restore loses \
-            everything that was recorded after the backup. Applications are not interrupted. holdfast restore puts the \
+            everything that was recorded after the backup. Applications are not interrupted. holdfast control-plane restore puts the \
             file back.
             """
     )
@@ -76,7 +86,7 @@ private struct BackupTakeCommand: RunnableCommand {
     }
 }
 
-/// `holdfast backup verify FILE`: needs no controller.
+/// `holdfast control-plane backup verify FILE`: needs no controller.
 private struct BackupVerifyCommand: RunnableCommand {
     static let configuration = CommandConfiguration(
         commandName: "verify",
@@ -86,7 +96,7 @@ private struct BackupVerifyCommand: RunnableCommand {
             """
     )
 
-    @Argument(help: "A file from holdfast backup.") var file: String
+    @Argument(help: "A file from holdfast control-plane backup.") var file: String
     @OptionGroup var output: OutputOptions
 
     func run(in environment: CommandEnvironment) async throws(CommandFailure) {
