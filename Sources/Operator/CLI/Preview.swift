@@ -16,6 +16,7 @@ struct Preview {
     ///   - acceptedLoss: what the command line accepts.
     ///   - ask: sends the dry run, accepting that loss.
     /// - Returns: its view, and the loss with which it has passed.
+    /// - Throws: the refusal of the dry run.
     func show(accepting acceptedLoss: Duration?, _ ask: (Duration?) async throws(CommandFailure) -> OperatorAnswer)
         async throws(CommandFailure) -> (view: OperatorView?, acceptedLoss: Duration?)
     {

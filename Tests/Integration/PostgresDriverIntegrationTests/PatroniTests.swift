@@ -122,6 +122,14 @@ import Testing
         }
     }
 
+    @Test func aLeaderWithWALOfTheJudgedTimelineIsPromotedThoughItReportsAnOlderOne() async throws {
+        try Data().write(to: URL(filePath: "\(server.directory)/pg_wal/0000000700000000000000F0"))
+        try await withPromotion { promote in
+            try await promote(StepContext("main", settings: [DatabaseMember.judgedTimeline: "7"]) { _ in })
+        }
+        #expect(patches() != nil)
+    }
+
     @Test func aPlannedPromotionWaitsForALaggingReplicaButNotForEver() async throws {
         let replica = try PostgresServer(following: source)
         try replica.execute("ALTER SYSTEM SET primary_conninfo = ''", "SELECT pg_reload_conf()")
@@ -163,6 +171,7 @@ import Testing
             (#", "pause": true"#, [:], "Patroni is paused"),
             (#", "holdfast": {"epoch": 3, "at": 9000000000000}"#, [:], "epoch 3 has changed"),
             ("", [DatabaseMember.judgedPosition: "FF/0"], "more would be lost than announced"),
+            ("", [DatabaseMember.judgedTimeline: "7"], "the move was judged on timeline 7"),
         ] as [(String, [String: String], String)]
     )
     func anUnsafePromotionIsRefused(configuration: String, settings: [String: String], reason: String) async throws {

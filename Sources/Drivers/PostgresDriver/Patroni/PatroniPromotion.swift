@@ -130,13 +130,20 @@ struct PatroniPromotion: DatabaseWork {
     /// What the leader lacks of the needed WAL; `nil` if nothing.
     private func shortfall(of standby: ReplicationState.Standby, _ leader: PatroniAPI.Member) -> String? {
         if let timeline = context.settings[DatabaseMember.judgedTimeline].flatMap({ Int($0) }),
-            let own = standby.timeline, own < timeline, end == nil
+            let own = standby.timeline, own < timeline, end == nil, !hasSegment(on: timeline, leader)
         {
             return "\(leader.name) is on timeline \(own), and the move was judged on timeline \(timeline)"
         }
         guard let needed else { return nil }
         let missing: UInt64 = (standby.received ?? LogPosition(bytes: 0)).gap(to: needed)
         return missing == 0 ? nil : "\(leader.name) lacks \(missing) bytes of the WAL up to \(needed)"
+    }
+
+    /// Without a WAL receiver, a standby reports the timeline of its control file, which lags until its next restartpoint.
+    private func hasSegment(on timeline: Int, _ leader: PatroniAPI.Member) -> Bool {
+        let files: ServerFiles = member.files(for: context)
+        guard leader.name == member.name, let names = try? files.names(in: "\(files.data)/pg_wal") else { return false }
+        return names.contains { $0.count == 24 && Int($0.prefix(8), radix: 16) == timeline }
     }
 
     private func refusal(_ lack: String, _ leader: PatroniAPI.Member) -> PortError {
