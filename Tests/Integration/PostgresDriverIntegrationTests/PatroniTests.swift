@@ -75,7 +75,7 @@ import Testing
         try #require(await eventually { scratch.text("log")?.hasSuffix("\n") == true })
         let port = try #require(scratch.text("log")?.split(whereSeparator: \.isWhitespace).last)
         let file =
-            "{name: one, postgresql: {data_dir: \(server.directory), authentication: {superuser: {username: postgres}}}, restapi: {listen: '127.0.0.1:\(port)', auth: 'a:b'}}"
+            "{name: one, postgresql: {data_dir: \(server.directory), listen: '127.0.0.1:\(server.port)', authentication: {superuser: {username: postgres}}}, restapi: {listen: '127.0.0.1:\(port)', auth: 'a:b'}}"
         try scratch.write("patroni.yml", file)
         var patroni = PatroniDefinition(
             config: ConfiguredPath(scratch.file("patroni.yml")),
@@ -122,10 +122,18 @@ import Testing
         }
     }
 
-    @Test func aLeaderWithWALOfTheJudgedTimelineIsPromotedThoughItReportsAnOlderOne() async throws {
-        try Data().write(to: URL(filePath: "\(server.directory)/pg_wal/0000000700000000000000F0"))
+    @Test func aLeaderThatHasLostItsSourceIsPromotedThoughItReportsAnOlderTimeline() async throws {
+        let successor = try PostgresServer(following: source)
+        try server.execute("ALTER SYSTEM SET primary_conninfo = '\(successor.place())'", "SELECT pg_reload_conf()")
+        try #require(try await eventually { try successor.execute("SELECT count(*) FROM pg_stat_replication") == "1" })
+        try successor.execute("SELECT pg_promote()", "CREATE TABLE orders ()")
+        try #require(try await eventually { try server.execute("SELECT to_regclass('orders')") == "orders" })
+        try server.execute("ALTER SYSTEM SET primary_conninfo = ''", "SELECT pg_reload_conf()")
+        try #require(
+            try await eventually { try ReplicationState(of: server.place(), within: .seconds(30)).timeline == 1 }
+        )
         try await withPromotion { promote in
-            try await promote(StepContext("main", settings: [DatabaseMember.judgedTimeline: "7"]) { _ in })
+            try await promote(StepContext("main", settings: [DatabaseMember.judgedTimeline: "2"]) { _ in })
         }
         #expect(patches() != nil)
     }

@@ -75,6 +75,17 @@ struct InitPatroniTests {
     }
 
     @Test(arguments: [
+        (["postgres", "orders"], [], "The database orders is backed up"),
+        (["billing", "postgres", "shop"], [], "name it with --database"),
+        (["billing", "postgres", "shop"], ["--database", "billing"], "The database billing is backed up"),
+    ])
+    func noDatabaseIsLeftOutOfTheBackupsUnasked(found: [String], options: [String], said: String) async throws {
+        let bench = try bench { _, survey in survey.databases = found }
+        let run = await InitTests().set(bench, Self.places + ["--repository", "sftp:b:/shop"] + options)
+        #expect((run.output + run.error).contains(said), "\(run.output)\(run.error)")
+    }
+
+    @Test(arguments: [
         "not a standby cluster", "--active must name", "different names", "no leader", "different Patroni clusters",
     ])
     func clustersThatCannotBeMovedAreRefused(reason: String) async throws {

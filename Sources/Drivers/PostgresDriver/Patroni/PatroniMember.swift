@@ -53,13 +53,19 @@ struct PatroniMember: Sendable {
     /// Runs a script as the superuser of this host's server, and returns its rows.
     @discardableResult
     func administer(_ script: String) async throws(PortError) -> [String] {
-        let login: ConnectionString = try settings.localLogin(.superuser).asAgent
+        try await psql("SET search_path = pg_catalog, pg_temp;\n\(script)", at: try settings.localLogin(.superuser))
+    }
+
+    /// It runs as the server's owner, because the Unix socket may admit nobody else.
+    private func psql(_ script: String, at login: ConnectionString, replicates: Bool = false) async throws(PortError)
+        -> [String]
+    {
         let programs = OwnerPrograms(user: settings.owner, limit: .seconds(60), variables: login.environment)
         let psql: [String] = [
             "env", "--chdir=/", "\(settings.programs)/psql", "-XqAtw", "-v", "ON_ERROR_STOP=1", "-v", "VERBOSITY=terse",
-            "--dbname=\(login.withoutPassword)",
+            "--dbname=\(login.asAgent.withoutPassword) replication=\(replicates)",
         ]
-        return try await programs.lines(of: psql, input: "SET search_path = pg_catalog, pg_temp;\n\(script)")
+        return try await programs.lines(of: psql, input: script)
     }
 
     func primary(at login: ConnectionString, named name: String) throws(PortError) -> ReplicationSource {
@@ -75,6 +81,17 @@ struct PatroniMember: Sendable {
         do throws(PostgresFailure) { return try replicated.history() } catch {
             throw PortError(error, of: primary.address)
         }
+    }
+
+    /// Without a WAL receiver, SQL shows a standby's timeline as of its last restartpoint. A replication login gets the
+    /// current one.
+    func replayedTimeline(of standby: PatroniAPI.Member) async throws(PortError) -> Int? {
+        let login: ConnectionString =
+            standby.name == name
+            ? try settings.localLogin(.replication)
+            : try settings.login(.replication, at: standby.host, port: standby.port)
+        let row: String? = try? await psql("IDENTIFY_SYSTEM", at: login, replicates: true).first
+        return row?.fields(separatedBy: "|").dropFirst().first.flatMap { Int($0) }
     }
 
     /// For one probe of a server.

@@ -14,7 +14,7 @@ struct PatroniPromotion: DatabaseWork {
     let address: String?
 
     func run() async throws {
-        var shortSince: ContinuousClock.Instant?
+        var stall: (replayed: LogPosition?, since: ContinuousClock.Instant)?
         try await context.poll(.server) { () async throws(PortError) -> Polled<Void> in
             let configuration: PatroniConfiguration = try await member.api.configuration()
             try configuration.requireChangeable(by: context)
@@ -23,9 +23,9 @@ struct PatroniPromotion: DatabaseWork {
             let place: String = try place(of: leader)
             let state: ReplicationState = try probe(place, of: leader)
             if configuration.isStandbyCluster {
-                if case .standby(let standby) = state, let lack = shortfall(of: standby, leader) {
-                    shortSince = shortSince ?? .now
-                    if end == nil, .now - (shortSince ?? .now) > Self.maxCatchUp { throw refusal(lack, leader) }
+                if case .standby(let standby) = state, let lack = try await shortfall(of: standby, leader) {
+                    if stall == nil || stall?.replayed != standby.replayed { stall = (standby.replayed, .now) }
+                    if end == nil, let stall, .now - stall.since > Self.maxStall { throw refusal(lack, leader) }
                     return .pending("waiting: \(lack)")
                 }
                 if let end, context.origin?.isRollback != true { await awaitSuccessors(among: members, upTo: end) }
@@ -128,22 +128,20 @@ struct PatroniPromotion: DatabaseWork {
     }
 
     /// What the leader lacks of the needed WAL; `nil` if nothing.
-    private func shortfall(of standby: ReplicationState.Standby, _ leader: PatroniAPI.Member) -> String? {
+    private func shortfall(of standby: ReplicationState.Standby, _ leader: PatroniAPI.Member) async throws(PortError)
+        -> String?
+    {
         if let timeline = context.settings[DatabaseMember.judgedTimeline].flatMap({ Int($0) }),
-            let own = standby.timeline, own < timeline, end == nil, !hasSegment(on: timeline, leader)
+            end == nil, let reported = standby.timeline, reported < timeline
         {
-            return "\(leader.name) is on timeline \(own), and the move was judged on timeline \(timeline)"
+            let own: Int = try await member.replayedTimeline(of: leader) ?? reported
+            if own < timeline {
+                return "\(leader.name) is on timeline \(own), and the move was judged on timeline \(timeline)"
+            }
         }
         guard let needed else { return nil }
         let missing: UInt64 = (standby.received ?? LogPosition(bytes: 0)).gap(to: needed)
         return missing == 0 ? nil : "\(leader.name) lacks \(missing) bytes of the WAL up to \(needed)"
-    }
-
-    /// Without a WAL receiver, a standby reports the timeline of its control file, which lags until its next restartpoint.
-    private func hasSegment(on timeline: Int, _ leader: PatroniAPI.Member) -> Bool {
-        let files: ServerFiles = member.files(for: context)
-        guard leader.name == member.name, let names = try? files.names(in: "\(files.data)/pg_wal") else { return false }
-        return names.contains { $0.count == 24 && Int($0.prefix(8), radix: 16) == timeline }
     }
 
     private func refusal(_ lack: String, _ leader: PatroniAPI.Member) -> PortError {
@@ -165,6 +163,6 @@ struct PatroniPromotion: DatabaseWork {
     }
 
     /// A new leader may still be reading WAL from its disk or an archive.
-    private static let maxCatchUp: Duration = .seconds(10)
+    private static let maxStall: Duration = .seconds(10)
     private static let maxReplicaLag: Duration = .seconds(3)
 }

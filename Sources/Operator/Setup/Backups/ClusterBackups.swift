@@ -46,15 +46,12 @@ struct ClusterBackups: Hashable, Sendable {
         let buckets: Int = repositories.filter { $0.hasPrefix("s3:") }.count
         let credentials: String? = try BackupSettings.credentials(in: buckets == 0 ? [:] : variables)
         password = try Self.readPassword(from: command.backups.passwordFile)
-        database = command.kubernetes.database ?? outline.application.rawValue
-        isUnderPatroni = outline.patroni != nil
-        if let found = outline.patroni?.active.leader.survey.databases, !found.contains(database) {
-            let names: String = found.joined(separator: ", ")
-            throw CommandFailure(
-                .usage,
-                "there is no database \(database) to back up (found: \(names)): name it with --database"
-            )
-        }
+        let found: [String]? = outline.patroni?.active.leader.survey.databases
+        database =
+            try found.map { names throws(CommandFailure) in try Self.database(command.kubernetes.database, among: names)
+            }
+            ?? command.kubernetes.database ?? outline.application.rawValue
+        isUnderPatroni = found != nil
         // It would apply to both buckets. Without it, restic looks up the region of each.
         awsRegion = buckets == 1 ? BackupSettings.awsRegion(in: variables) : nil
         (self.server, self.settings, self.repositories, self.credentials) = (
@@ -71,6 +68,14 @@ struct ClusterBackups: Hashable, Sendable {
 
     /// The hook that stops or starts the application's units for a restore.
     static func hook(_ verb: String, of application: ApplicationID) -> String { "\(application)-restore-\(verb)" }
+
+    /// A dump has one database, so only the operator can leave out the others.
+    private static func database(_ given: String?, among found: [String]) throws(CommandFailure) -> String {
+        let own: [String] = found.count == 1 ? found : found.filter { $0 != "postgres" }
+        if let chosen = given ?? (own.count == 1 ? own.first : nil), found.contains(chosen) { return chosen }
+        let problem: String = given.map { "there is no database \($0) to back up" } ?? "a backup has one database"
+        throw CommandFailure(.usage, "\(problem) (found: \(found.joined(separator: ", "))): name it with --database")
+    }
 
     private static func repositories(_ given: [String], _ outline: ApplicationOutline) throws(CommandFailure)
         -> [String]
