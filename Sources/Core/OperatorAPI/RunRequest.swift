@@ -11,6 +11,10 @@ package struct RunRequest: Hashable, Codable, Sendable {
     package var overrides: [GateOverride] = []
     /// Whether it ends when the copies are restored and verified.
     package var restoreOnly: Bool = false
+    /// The only file or table to restore.
+    package var part: RestorePart?
+    /// The backups that have that part; `nil` if the scenario restores only one set.
+    package var backup: BackupName?
 
     package init(_ scenario: ScenarioID, application: ApplicationID, reason: String, dryRun: Bool) {
         self.scenario = scenario

@@ -72,8 +72,8 @@ struct CommandResponse: Sendable {
         }
         let elapsed: Duration = SystemTime().instant - start
         guard elapsed >= nextProgress else { return nil }
-        nextProgress = elapsed + RestoreProgress.interval(after: elapsed)
-        print(RestoreProgress("restoring", done: done, of: total, after: elapsed).description)
+        nextProgress = elapsed + PhaseProgress.interval(after: elapsed)
+        print(PhaseProgress("restoring", done: done, of: total, after: elapsed).description)
         return nil
     }
 

@@ -74,6 +74,17 @@ package final class FileBackups: BackupDriver {
         return defect.map { "backups.\(name).files.path: \($0)" }
     }
 
+    package func defect(ofRestoring part: RestorePart) async -> String? {
+        guard case .file = part else { return refusal(of: part) }
+        return await DedicatedThread.run { [self] () -> String? in
+            let places = DirectorySwitch(production: Directory(resolving: path), label: "")
+            guard let relative = places.production.relativePath(of: part.name) else {
+                return "\(part.name) is not below \(path), the directory of the backups \(name)"
+            }
+            return EntrySwitch(places: places, relativePath: relative).defect
+        }
+    }
+
     package func list(_ request: ListingRequest) async throws(PortError) -> BackupListing {
         var listing: BackupListing = try await archive.list(request)
         if request.isForCheck { listing.location = await DedicatedThread.run { [archive] in archive.location } }
@@ -145,7 +156,11 @@ package final class FileBackups: BackupDriver {
         if let defect = places.production.siblingDefect { throw PortError(.rejected, defect) }
         try await discard(nil, context)
         let (space, bytes): (FreeSpace, UInt64) = (places.production.siblingSpace, request.backup.space ?? 0)
-        try space.require(Int64(clamping: bytes))
+        let entry: EntrySwitch? = request.part.flatMap { places.production.relativePath(of: $0.name) }.map {
+            EntrySwitch(places: places, relativePath: $0)
+        }
+        if let part = request.part, entry == nil { throw PortError(.rejected, "\(part.name) is not below \(path)") }
+        if entry == nil { try space.require(Int64(clamping: bytes)) }
 
         let missing: [Directory] = Array(sequence(first: places.production.parent) { $0.parent }.prefix { !$0.exists })
         // Other users must not see, or redirect, files that do not have their owners and modes yet.
@@ -156,21 +171,20 @@ package final class FileBackups: BackupDriver {
         let top = Directory(path: "\(places.staging)/files")
         try top.create(like: places.production)
         try await space.bound { () async throws(PortError) in
-            async let _ = self.reportProgress(in: top, of: bytes, context)
-            do throws(PortError) { try await self.archive.extract(request, into: top, context) } catch {
+            async let _ = self.reportProgress(in: top, of: entry == nil ? bytes : 0, context)
+            do throws(PortError) {
+                try await self.archive.extract(request, only: entry?.neededPaths ?? [], into: top, context)
+            } catch {
                 throw error.blamingBackup(inDrill: context.isTest)
             }
         }
         let files = Directory(path: top.path + root.path)
-        guard Directory(resolving: files.path) == files, let identity = files.identity else { throw noRoot }
+        guard Directory(resolving: files.path) == files else { throw noRoot }
+        if let entry { return try await adopt(entry, from: files, request, context) }
+        guard let identity = files.identity else { throw noRoot }
         if request.backup.hasImplicitRoot { try restoreOwner(of: files, like: places.production, context) }
         for query in queries { try query.verify(in: files) }
-        let damage: [RecoveryFinding] = try await SQLiteFiles(in: files).verify(
-            labelled: name.rawValue,
-            using: places.staging.appending("sqlite"),
-            ignoring: { [ignored] in ignored.covers($0.pathSegments) }
-        )
-        for finding in damage { context.report(finding) }
+        try await verifyDatabases(in: files, places, context)
         try await BackupTool.run("sync", "--file-system", "--", files.path)
         // A private parent may be all that protects the files.
         for parent in missing where root == places.production && archive is TakenFiles {
@@ -188,6 +202,50 @@ package final class FileBackups: BackupDriver {
                 "time": request.backup.point.time.description, Self.enclosedKey: "",
             ]
         )
+    }
+
+    private func verifyDatabases(
+        in files: Directory,
+        _ places: DirectorySwitch,
+        _ context: StepContext,
+        skipping isSkipped: @escaping @Sendable ([Substring]) -> Bool = { _ in false }
+    ) async throws(PortError) {
+        let damage: [RecoveryFinding] = try await SQLiteFiles(in: files).verify(
+            labelled: name.rawValue,
+            using: places.staging.appending("sqlite"),
+            ignoring: { [ignored] in ignored.covers($0.pathSegments) || isSkipped($0.pathSegments) }
+        )
+        for finding in damage { context.report(finding) }
+    }
+
+    private func adopt(_ entry: EntrySwitch, from files: Directory, _ request: RestoreRequest, _ context: StepContext)
+        async throws(PortError)
+        -> RestoredCopy
+    {
+        let inode: UInt64 = try entry.identify(in: files, from: request.backup.name)
+        try await verifyDatabases(in: files, entry.places, context) {
+            !$0.starts(with: entry.relativePath.pathSegments)
+        }
+        try await BackupTool.run("sync", "--file-system", "--", files.path)
+        try await files.move(to: entry.places.restored)
+        try await entry.places.staging.remove()
+        return RestoredCopy(
+            connection: entry.places.restored.appending(entry.relativePath).path,
+            details: [
+                "path": entry.places.production.path, "entry": entry.relativePath, "identity": "\(inode)",
+                Self.enclosedKey: "",
+            ]
+        )
+    }
+
+    /// `nil` for a copy of the whole directory.
+    private func entry(of copy: RestoredCopy, _ context: StepContext) -> (change: EntrySwitch, inode: UInt64)? {
+        copy.details["entry"].map {
+            (
+                EntrySwitch(places: places(of: copy, context), relativePath: $0),
+                copy.details["identity"].flatMap { UInt64($0) } ?? 0
+            )
+        }
     }
 
     /// For a backup that has only the directory's contents. If production is lost too, they show who owned it.
@@ -235,6 +293,12 @@ package final class FileBackups: BackupDriver {
     }
 
     package func switchOver(to copy: RestoredCopy, _ context: StepContext) async throws(PortError) -> [String: String] {
+        if let (change, inode) = entry(of: copy, context) {
+            let kept: Directory? = try await context.mutate { () async throws(PortError) in
+                try await change.switchOver(to: inode)
+            }
+            return ["kept": kept?.path ?? ""]
+        }
         let places: DirectorySwitch = places(of: copy, context)
         try await context.mutate { () async throws(PortError) in
             try await places.switchOver(to: copy.details["identity"] ?? "")
@@ -244,7 +308,8 @@ package final class FileBackups: BackupDriver {
 
     package func undoSwitch(to copy: RestoredCopy, _ context: StepContext) async throws(PortError) -> [String: String] {
         let kept: Directory? = try await context.mutate { () async throws(PortError) in
-            try await places(of: copy, context).undoSwitch(to: copy.details["identity"] ?? "")
+            if let (change, inode) = entry(of: copy, context) { return try await change.undoSwitch(to: inode) }
+            return try await places(of: copy, context).undoSwitch(to: copy.details["identity"] ?? "")
         }
         return ["kept": kept?.path ?? ""]
     }
@@ -284,14 +349,14 @@ package final class FileBackups: BackupDriver {
     private func reportProgress(in directory: Directory, of total: UInt64, _ context: StepContext) async {
         let clock = SystemTime()
         let start: Instant = clock.instant
-        var pause: Duration = RestoreProgress.interval(after: .zero)
+        var pause: Duration = PhaseProgress.interval(after: .zero)
         while (try? await Task.sleep(for: pause)) != nil {
             let before: Instant = clock.instant
             guard let done = await directory.usedBytes() else { continue }
             let elapsed: Duration = clock.instant - start
-            context.print(RestoreProgress("extracting", done: done, of: total, after: elapsed).description)
+            context.print(PhaseProgress("extracting", done: done, of: total, after: elapsed).description)
             // Counting millions of files must not slow the restore.
-            pause = max(RestoreProgress.interval(after: elapsed), (clock.instant - before) * 20)
+            pause = max(PhaseProgress.interval(after: elapsed), (clock.instant - before) * 20)
         }
     }
 }

@@ -105,7 +105,7 @@ struct RDSRestore: Sendable {
         func pending(_ status: String) -> Polled<RDSInstance.State> {
             let elapsed: Duration = SystemTime().instant - start
             let done = UInt64(clamping: elapsed.wholeMilliseconds)
-            return .pending(RestoreProgress("restoring (\(status))", done: done, of: usual, after: elapsed).description)
+            return .pending(PhaseProgress("restoring (\(status))", done: done, of: usual, after: elapsed).description)
         }
         let restored: RDSInstance.State = try await context.poll(.provisioning) {
             () async throws(AWSFailure) -> Polled<RDSInstance.State> in

@@ -35,8 +35,7 @@ struct BackupListCommand: AsyncParsableCommand {
         // First, because they are known even if the backups cannot be read.
         let copies: [[String]] = try RestoreLedger(of: options.backup, in: context.directories).records().map {
             record in
-            let place: String? = record.phase == .verified ? record.copy?.connection : record.outputs["kept"]
-            return [record.name, record.phase.rawValue, record.point.backup, "\(record.reaches)", place ?? "-"]
+            [record.name, record.phase.rawValue, record.point.backup, "\(record.reaches)", record.place ?? "-"]
         }
         show(copies, under: ["COPY", "PHASE", "BACKUP", "REACHES", "KEPT AT"], ifEmpty: "no restored copies")
         StepOutput.say("")
@@ -112,6 +111,12 @@ struct BackupRestoreCommand: AsyncParsableCommand {
             overrides
         )
         (request.target, request.notBefore, request.base) = (target, notBefore, stepParameter(BackupAction.base))
+        if let text = stepParameter(RestorePart.parameter) {
+            guard let part = RestorePart(rawValue: text) else {
+                throw PortError(.rejected, "HOLDFAST_PART: \(text) is neither file:PATH nor table:NAME")
+            }
+            request.part = part
+        }
         request.acceptsSuspect =
             overrides.all.contains(.suspectBackup) || stepParameter(BackupAction.acceptSuspect) == "true"
         try await options.run(.restore(request))

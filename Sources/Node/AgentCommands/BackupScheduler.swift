@@ -121,8 +121,9 @@ package struct ScheduledBackup: Sendable {
         ScheduledBackup(schedule: schedule, command: atOnce.command + ["--take-over"])
     }
 
+    /// - Parameter report: receives the lines of its progress.
     /// - Returns: its summary; `nil` on a standby.
-    package func run() async throws(PortError) -> String? {
+    package func run(report: @escaping @Sendable (String) -> Void = { _ in }) async throws(PortError) -> String? {
         // Like a step, it uses the last good configuration.
         let tool = BackupTool(Command(command, environment: ["HOLDFAST_EXECUTION": "schedule"]), named: "backup take")
         let prefix: String = "\(StepContext.outputMark) summary="
@@ -133,6 +134,8 @@ package struct ScheduledBackup: Sendable {
                 if line.hasPrefix(prefix) { summary = String(line.trimmingPrefix(prefix)) }
                 if line.hasPrefix("error: ") {
                     reported.withLock { $0 = String(line.asShown.trimmingPrefix("error: ")) }
+                } else if !line.hasPrefix(StepContext.outputMark) {
+                    report(line.asShown)
                 }
                 return line.hasPrefix(StepContext.outputMark)
             }

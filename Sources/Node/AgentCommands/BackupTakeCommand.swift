@@ -53,7 +53,9 @@ struct BackupTakeCommand: AsyncParsableCommand {
         (request.isLogOnly, request.isFinal) = (isLogOnly, try preparesMove(context))
         try await unlessStopped { [request, authorities = options.authorities] in
             try await context.run {
-                try await TakeWorkflow(of: driver, context: context, authorities: authorities).run(request)
+                let workflow = try TakeWorkflow(of: driver, context: context, authorities: authorities)
+                async let _ = request.isScheduled ? () : workflow.reportProgress()
+                try await workflow.run(request)
             }
         }
     }

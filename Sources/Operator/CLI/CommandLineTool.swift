@@ -73,7 +73,7 @@ package struct CommandLineTool: Sendable {
 
     /// Requests for help or the version are not errors; everything else is a usage error.
     private func explain(_ error: any Error, of arguments: [String]) -> Int32 {
-        let text = HoldfastCommand.text(for: error)
+        let text = HoldfastCommand.text(for: error, of: arguments)
         guard HoldfastCommand.exitCode(for: error).isSuccess else {
             var lines = text.split(separator: "\n", omittingEmptySubsequences: false).map(String.init)
             let missing = lines[0].split(separator: "'").first { $0.hasPrefix("--") }?.split(separator: " ").first

@@ -10,6 +10,8 @@ struct ExecutionFollower {
     private let isSilent: Bool
     private let isVerbose: Bool
     private let environment: CommandEnvironment
+    /// Whether it ends with the verdict on a recovery, and the next steps.
+    var showsVerdict: Bool = true
 
     /// If `isSilent`, no progress is printed.
     init(_ cluster: Cluster, isSilent: Bool, isVerbose: Bool, in environment: CommandEnvironment) {
@@ -64,7 +66,7 @@ struct ExecutionFollower {
     private func end(_ view: ExecutionView, _ lines: [StyledText], _ block: inout LiveBlock) -> ExecutionView {
         guard !isSilent else { return view }
         block.show([], below: lines)
-        environment.print(ExecutionText.result(view) + RunText.nextSteps(after: view))
+        if showsVerdict { environment.print(ExecutionText.result(view) + RunText.nextSteps(after: view)) }
         return view
     }
 

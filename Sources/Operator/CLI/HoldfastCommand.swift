@@ -27,7 +27,8 @@ struct HoldfastCommand: ParsableCommand {
             CommandGroup(
                 name: "Prepare",
                 subcommands: [
-                    PlanCommand.self, BackupCommand.self, DrillCommand.self, ScheduleCommand.self, PruneCommand.self,
+                    PlanCommand.self, BackupCommand.self, DrillCommand.self, ScheduleCommand.self, DiscardCommand.self,
+                    ExpireCommand.self, PruneCommand.self,
                     DNSCommand.self,
                     NotifyCommand.self,
                 ]
@@ -59,9 +60,10 @@ struct HoldfastCommand: ParsableCommand {
     )
 
     /// What to print when parsing ends early. The parser's own list of all commands would fill five screens.
-    static func text(for error: any Error) -> String {
+    static func text(for error: any Error, of arguments: [String]) -> String {
         let text: String = fullMessage(for: error)
-        return text == helpMessage() ? overview : text
+        if text == helpMessage() { return overview }
+        return text == helpMessage(for: InitJob.command) ? InitJob.help(for: arguments, from: text) : text
     }
 }
 

@@ -24,6 +24,21 @@ struct RecoverCommand: RunnableCommand, Sendable {
             """
     )
 
+    private struct Report: Encodable {
+        struct Application: Encodable {
+            let application: ApplicationID
+            let plan: String
+            let newestBackup: Timestamp
+            /// Whether its timer is installed.
+            let scheduled: Bool
+        }
+
+        let outcome: String = "done"
+        let applications: [Application]
+        let to: String
+        let dryRun: Bool
+    }
+
     @Argument(help: "The recovery sheet that init has written, or the repository as it was given to init.")
     var repository: String
     @Option(help: ArgumentHelp("Recover only this application of the repository. Repeatable.", valueName: "name"))
@@ -57,9 +72,22 @@ struct RecoverCommand: RunnableCommand, Sendable {
     func run(opening open: @escaping StandaloneEngine.Open, in shell: CommandEnvironment)
         async throws(CommandFailure)
     {
-        guard output.output == .text else {
-            throw CommandFailure(.usage, "this command prints only a log; remove --output")
+        var logged: CommandEnvironment = shell
+        if output.output == .json { logged.terminal = LogTerminal(shell.terminal) }
+        let applications: [Report.Application] = try await recover(opening: open, in: logged).map { stored, files in
+            Report.Application(
+                application: files.plan.application,
+                plan: files.paths.plan,
+                newestBackup: stored.period.upperBound,
+                scheduled: !SystemdTimer.plans(of: files.plan.application).isEmpty
+            )
         }
+        try output.show(Report(applications: applications, to: to, dryRun: dryRun), in: shell, as: [])
+    }
+
+    private func recover(opening open: @escaping StandaloneEngine.Open, in shell: CommandEnvironment)
+        async throws(CommandFailure) -> [RepositorySearch.Found]
+    {
         if dryRun, asOf != nil {
             throw CommandFailure(.usage, "--as-of changes the repository; remove it or --dry-run")
         }
@@ -77,7 +105,7 @@ struct RecoverCommand: RunnableCommand, Sendable {
                 StyledText("\(sheet.location) has the plan of \(files.plan.application), and a backup of \(newest)")
             )
         }
-        if dryRun { return }
+        if dryRun { return all }
         var pending: [RepositorySearch.Found] = all.filter { all.count == 1 || !$0.files.paths.isRecovered }
         for name in all.map(\.files.plan.application)
         where !pending.contains(where: { $0.files.plan.application == name }) {
@@ -105,6 +133,7 @@ struct RecoverCommand: RunnableCommand, Sendable {
                 "the recovery of \(failures.joined(separator: ", ")) is not finished; see above, and repeat this command"
             )
         }
+        return all
     }
 
     private func restore(

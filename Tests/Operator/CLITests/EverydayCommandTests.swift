@@ -1,9 +1,11 @@
 import Domain
 import OperatorAPI
 import PlanFile
+import Setup
 import TestSupport
 import Testing
 
+@testable import CLI
 @testable import Client
 @testable import OperatorFixtures
 
@@ -41,6 +43,7 @@ struct EverydayCommandTests {
             switch command {
             case .status: return OperatorAnswer(.done, "", body: .status(Samples.calm))
             case .showPlan: return OperatorAnswer(.done, "", body: .plan(PlanView(version: 1, source: "", plan: plan)))
+            case .someAgents: return OperatorAnswer(.done, "", body: .agents([]))
             case .executions: return OperatorAnswer(.done, "", body: .executions(executions))
             case .runWithOptions(let run) where run.dryRun:
                 let denials =
@@ -70,6 +73,32 @@ struct EverydayCommandTests {
         #expect(run.output.contains("replaces main") == (answers.count == 2))
         #expect(runs.map(\.scenario) == (code == 0 ? ["rewind"] : []))
         #expect(runs.allSatisfy { $0.inputs == ["when": "2026-12-20T02:00:00Z"] && $0.acceptedLoss == .seconds(7500) })
+    }
+
+    /// This controller's dry run does not mention the table.
+    @Test func aControllerThatIgnoresThePartRestoresNothing() async throws {
+        let run = try await Bench([controller]).runAsOperator([
+            "restore", "--to", "latest", "--table", "orders", "--accept-loss", "3h",
+        ])
+        #expect(run.code == 1 && runs.isEmpty, "\(run.error)")
+    }
+
+    @Test func eachOptionOfInitIsInTheHelpOfAJob() async throws {
+        let bench = try Bench([controller])
+        let overview = await bench.run(["init", "--help"]).output
+        let jobs = overview.split(separator: "JOBS:\n")[1].split(separator: "\n").map {
+            String($0.split(separator: " ")[0])
+        }
+        func options(in help: String) -> Set<Substring> { Set(help.matches(of: #/\n  (--[a-z-]+)/#).map(\.1)) }
+        var shown: Set<Substring> = ["--version"]
+        for job in jobs {
+            let own = options(in: await bench.run(["init", "--help", job]).output)
+            #expect(own.contains("--dir") && own.contains("--images") == (job == "kubernetes"))
+            shown.formUnion(own)
+        }
+        #expect(
+            options(in: overview).isEmpty && shown == options(in: HoldfastCommand.helpMessage(for: InitJob.command))
+        )
     }
 
     @Test func yesAcceptsNoLoss() async throws {

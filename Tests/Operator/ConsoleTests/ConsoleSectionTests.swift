@@ -35,6 +35,23 @@ struct ConsoleSectionTests {
         #expect(svg.matches(of: /class="(line|doubt)"/).map(\.1) == ["doubt", "line"])
     }
 
+    @Test func theTimelineShowsAGapInTheLogWhereItIs() throws {
+        func ago(_ hours: Int) -> Timestamp { Samples.now + .seconds(-3600 * hours) }
+        var set = BackupSetView(application: "shop", region: "home", name: "main")
+        let points = [
+            RecoveryPoint(backup: "<a>", time: ago(10), until: ago(6)),
+            RecoveryPoint(backup: "b", time: ago(5), until: ago(0)),
+        ]
+        set.show(RecoveryPointList(points, omitted: 0))
+        set.tests = [.init(backup: "b", at: ago(2), execution: "shop-1")]
+        let markup = try #require(RecoveryTimeline(of: set, TimeText(now: Samples.now))).html.markup
+        let bars = markup.matches(of: /<rect class="(\w+)"[^>]* x="([\d.]+)%" width="([\d.]+)%"/).map {
+            "\($0.1) \($0.2) \($0.3)"
+        }
+        #expect(bars.suffix(4) == ["tried 40.0 10.0", "run 0.0 0.8", "run 50.0 0.8", "good 80.0 0.8"])
+        #expect(markup.contains("1 gap") && !markup.contains("<a>"))
+    }
+
     @Test func theDaysCanBeSaved() async throws {
         let reply = try await Visit(Day.controller()).get("objectives/printapp/days.csv")
         #expect(reply.body.split(separator: "\r\n").count == Samples.objectivesHistory.days.count + 1)

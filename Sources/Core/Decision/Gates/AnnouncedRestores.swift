@@ -59,6 +59,7 @@ extension GateEvaluator {
             guard step.action.backupAction == .restore, let name = step.action.backup else { return nil }
             let replaces: Bool = occasion.runbook.switchedBackups.contains(name)
             var restore = AnnouncedRestore(step: step, view: .init(name: name, replacesProduction: replaces))
+            restore.view.part = step.action.restoredPart(in: occasion.scope)?.rawValue
             restore.list = step.action.text("region", in: occasion.scope).flatMap {
                 monitoring.result(of: name, in: RegionID($0), state.plan)?.report.latest.recoveryPoints
             }

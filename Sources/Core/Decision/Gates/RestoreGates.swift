@@ -99,7 +99,7 @@ extension GateEvaluator {
 
     /// Whether the execution may have stopped the application in order to replace its data.
     func isRestoringInPlace(_ execution: ExecutionState, _ plan: Plan) -> Bool {
-        execution.hasTouchedProduction
+        execution.hasTouchedProduction && execution.header.restoredPart == nil
             && (execution.header.runbook.switchesData
                 || plan.scenario(execution.header.scenario)?.restores?.isEmpty == false)
     }

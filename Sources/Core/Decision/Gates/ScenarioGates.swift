@@ -23,7 +23,7 @@ extension GateEvaluator {
         guard !scenario.movesRegion else { return false }
         return cluster.executions.values.contains { execution in
             let header = execution.state.header
-            return header.kind == .manual && header.scenario == scenario.id && !header.isRestoreOnly
+            return header.kind == .manual && header.scenario == scenario.id && !header.isPartial
                 && header.application == state.plan.application
                 && header.epoch == state.assignment.epoch
                 && now.wall < (execution.state.endedAt ?? now.wall) + state.plan.detection.coolDown

@@ -67,9 +67,10 @@ extension Recovery {
         let first: Execution? = header.isMove && preparing == nil ? cluster.presentMove(of: state) : nil
         header.lastHealthy = lastHealthy ?? first?.state.header.lastHealthy
         // A lost journal numbers executions from 1 again, while their copies still exist.
-        if settings.isStandalone {
-            header.runbook = header.runbook.namingCopies("\(header.id)-\(String(now.wall.milliseconds, radix: 36))")
-        }
+        let suffix: String =
+            (settings.isStandalone ? "-\(String(now.wall.milliseconds, radix: 36))" : "")
+            + (header.restoredPart == nil ? "" : RestorePart.copySuffix)
+        if !suffix.isEmpty { header.runbook = header.runbook.namingCopies("\(header.id)\(suffix)") }
         if source == target { header.runbook = header.runbook.confirmingRejoins }
         var (execution, outcome) = Execution.start(
             header,
@@ -168,7 +169,7 @@ extension Recovery {
         acceptedLosses[execution.id] = nil
         if header.kind == .drill, let drill = header.drill { return conclude(drill, ending, of: execution) }
         if header.preparing != nil { return conclude(preparation: execution, ending) }
-        if header.isRestoreOnly { return settle(.execution(header.id, header.application), "\(header.id) has ended") }
+        if header.isPartial { return settle(.execution(header.id, header.application), "\(header.id) has ended") }
         let repairs: [String] = promiseRepairs(after: header)
         switch ending {
         case .succeeded, .succeededWithFailures:

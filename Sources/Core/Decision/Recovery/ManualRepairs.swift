@@ -18,6 +18,10 @@ extension Recovery {
             return answer(request, .usage, message)
         }
         guard accepts(run.inputs, as: scenario.inputs, isDryRun: run.dryRun, for: request) else { return }
+        if let part = run.part {
+            guard let runbook = runbook(of: scenario, restoring: part, run, for: request) else { return }
+            (scenario.runbook, scenario.restores) = (runbook, [])
+        }
         if run.restoreOnly {
             (scenario.runbook, scenario.restores) = (scenario.runbook.untilRestored, [])
             guard !scenario.runbook.isEmpty else {
@@ -38,6 +42,7 @@ extension Recovery {
         )
         let assessment = gates.assessRestores(of: scenario, state, order: order, isRestoreOnly: run.restoreOnly)
         var view = preview(of: scenario, state)
+        if run.part != nil { view.changes = [] }
         view.denials += assessment.denials
         view.restores = assessment.restores.isEmpty ? nil : assessment.restores
         // A step that is known to fail would leave the application stopped.
@@ -54,6 +59,35 @@ extension Recovery {
             holdSecrets(among: run.inputs, as: scenario.inputs, of: id, application)
         }
         begin(scenario, state, view, order: order, isRestoreOnly: run.restoreOnly, dryRun: run.dryRun, for: request)
+    }
+
+    /// `nil` if the request is refused.
+    private mutating func runbook(
+        of scenario: Scenario,
+        restoring part: RestorePart,
+        _ run: RunRequest,
+        for request: RequestNumber
+    ) -> [Step]? {
+        let sets: [BackupName] = scenario.runbook.switchedBackups.unique
+        guard let backup = run.backup ?? (sets.count == 1 ? sets.first : nil), sets.contains(backup) else {
+            let names: String = sets.map(\.rawValue).joined(separator: ", ")
+            let message: String =
+                sets.isEmpty
+                ? "\(scenario.id) has no backup.switch step, so it cannot restore only \(part)"
+                : "name the backups that have \(part) with --from: \(names)"
+            answer(request, .usage, message)
+            return nil
+        }
+        let runbook: [Step] = scenario.runbook.restoring(part, of: backup)
+        guard let step = runbook.first(where: { $0.action.backupAction == nil && !$0.action.sparesProduction }) else {
+            return runbook
+        }
+        answer(
+            request,
+            .refused,
+            "the restore needs \(step.id), which may change production; move it after the restore"
+        )
+        return nil
     }
 
     /// Puts back the data that an execution has replaced with a restored copy.
@@ -87,12 +121,14 @@ extension Recovery {
         var view = preview(of: scenario, state)
         view.steps.removeAll { step in done.contains { $0.step == step } }
         view.changes = [
-            "the data from before \(id) returns to production; writes since then are kept only in the restored copy"
+            "\(header.restoredPart?.description ?? "the data") from before \(id) returns to production; writes since then are kept only in the restored copy"
         ]
         let limit: LossLimit? = state.plan.lossLimit(of: header.scenario, accepting: order.acceptedLoss)
         let discarded: [DiscardedWrites] = runbook.map { gates.writes(undoneBy: $0.action, in: header.scope, state) }
         if let since = discarded.compactMap(\.start).min() {
-            view.changes.append("production loses every write since \(since.text)")
+            view.changes.append(
+                "\(header.restoredPart == nil ? "production" : "it") loses every write since \(since.text)"
+            )
             if let denial = limit?.denial(ofLosing: since, until: now.wall) { view.denials.append(denial) }
         }
         var order: Attribution = order

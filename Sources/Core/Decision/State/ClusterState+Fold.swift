@@ -327,7 +327,7 @@ extension ClusterState {
             applications[header.application]?.drills[drill]?.begin(header.id, at: time)
             return
         }
-        guard header.preparing == nil, !header.isMove, header.kind != .manual || !header.isRestoreOnly else { return }
+        guard header.preparing == nil, !header.isMove, header.kind != .manual || !header.isPartial else { return }
         applications[header.application]?.recoveries.beginInPlace(header.id)
         // A scenario run manually outside an incident must still start automatically in the next one.
         guard header.kind != .manual || header.incident != nil else { return }

@@ -22,7 +22,7 @@ extension ApplicationState {
     mutating func noteProof(_ verdict: Claim, by header: ExecutionHeader) {
         guard let proof = proofs[header.scenario], header.planVersion >= proof.version,
             let scenario = plan.scenario(header.scenario), header.order?.undoes == nil, !header.isRollback,
-            !header.isRestoreOnly || scenario.runbook.allSatisfy(\.action.sparesProduction)
+            header.restoredPart == nil, !header.isRestoreOnly || scenario.runbook.allSatisfy(\.action.sparesProduction)
         else { return }
         proofs[header.scenario]?.last = verdict
     }

@@ -98,6 +98,8 @@ package struct PlannedRestoreView: Hashable, Codable, Sendable {
     package var skipped: [SkippedBackup]?
     /// Why the backup that it starts from is suspect; `nil` if it is not.
     package var doubt: String?
+    /// The only file or table that it restores, as `file:PATH` or `table:NAME`; `nil` for everything.
+    package var part: String?
 
     package init(name: BackupName, replacesProduction: Bool) {
         (self.name, self.replacesProduction) = (name, replacesProduction)
@@ -111,11 +113,12 @@ package struct PlannedRestoreView: Hashable, Codable, Sendable {
 
     package var summary: String {
         let point = reaches.map { "to \($0)" } ?? "to an unknown recovery point"
-        let what = "\(name) \(point)\(backup.map { ", from \($0)" } ?? "")"
+        let only: RestorePart? = part.flatMap { RestorePart(rawValue: $0) }
+        let what = "\(only.map { "only \($0)" } ?? name.rawValue) \(point)\(backup.map { ", from \($0)" } ?? "")"
         guard replacesProduction else { return "\(what), beside the original" }
         let extent: String? = loss.map {
             preparation == nil ? " (\($0.roundedText) so far)" : " (about \($0.roundedText) by the switch)"
         }
-        return "\(what); production loses every later write\(extent ?? "")"
+        return "\(what); \(only == nil ? "production" : "it") loses every later write\(extent ?? "")"
     }
 }

@@ -9,6 +9,30 @@ extension [Step] {
         return filter { needed.contains($0.id) }
     }
 
+    /// The steps that restore one part of these backups and switch to it, with their approvals and all that the restore
+    /// needs. The application keeps running. Each step changes all or nothing, so a failure ends the run.
+    package func restoring(_ part: RestorePart, of backup: BackupName) -> [Step] {
+        let graph = StepGraph(self)
+        func steps(_ action: BackupAction) -> [StepID] {
+            filter { $0.action.backupAction == action && $0.action.backup == backup }.map(\.id)
+        }
+        let (restores, switches): ([StepID], [StepID]) = (steps(.restore), steps(.switchOver))
+        let beforeSwitch: Set<StepID> = graph.upstream(of: switches)
+        let approvals: [StepID] = filter { $0.action.uses.kind == .approval && beforeSwitch.contains($0.id) }.map(\.id)
+        let others: [StepID] = filter { $0.action.backupAction != nil }.map(\.id)
+        let kept: Set<StepID> = graph.upstream(of: restores).subtracting(others).union(restores + switches + approvals)
+        return filter { kept.contains($0.id) }.map { original in
+            var step: Step = original
+            step.needs = graph.upstream(of: step.id).intersection(kept).sorted()
+            guard step.action.backupAction != nil else { return step }
+            (step.onFailure, step.compensation, step.outputs) = (.compensate, nil, [])
+            (step.action.with[BackupAction.copy], step.action.with["queries"]) = (nil, nil)
+            step.action.with[RestorePart.parameter] = .text(Template.escaping(part.rawValue))
+            if switches.contains(step.id) { step.verifies = true }
+            return step
+        }
+    }
+
     /// Marks the rejoins that follow a switch. What only a standby has is then the loss that the operator has accepted.
     package var confirmingRejoins: [Step] {
         let later: Set<StepID> = planGraph.downstream(
@@ -82,6 +106,11 @@ extension Action {
         try? with[name]?.rendered(in: scope).scalarText
     }
 
+    /// The only file or table that it acts on.
+    package func restoredPart(in scope: TemplateScope) -> RestorePart? {
+        backupAction == nil ? nil : text(RestorePart.parameter, in: scope).flatMap { RestorePart(rawValue: $0) }
+    }
+
     func hasSameCopy(as other: Action) -> Bool {
         ["region", "backup", BackupAction.copy].allSatisfy { with[$0] == other.with[$0] }
     }
@@ -98,6 +127,12 @@ extension ExecutionHeader {
     package var isRestoreOnly: Bool {
         runbook.contains { $0.action.backupAction == .restore } && runbook.allSatisfy(\.action.sparesProduction)
     }
+
+    /// The only file or table that it restores, or puts back.
+    package var restoredPart: RestorePart? { runbook.lazy.compactMap { $0.action.restoredPart(in: scope) }.first }
+
+    /// Whether it restores only a copy, a file or a table. That is no recovery of the application.
+    package var isPartial: Bool { isRestoreOnly || restoredPart != nil }
 
     /// The name of the copy that one of its backup steps acts on.
     package func copy(of action: Action) -> Parameter {

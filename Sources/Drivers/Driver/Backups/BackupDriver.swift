@@ -34,6 +34,9 @@ package protocol BackupDriver: Restorer, Sendable {
 
     /// Whether the original is a replica, which ``switchDefect()`` refuses only until its promotion.
     func isReplica() async -> Bool
+
+    /// Why that part cannot be restored alone; `nil` if no reason is known. It changes nothing.
+    func defect(ofRestoring part: RestorePart) async -> String?
 }
 
 extension BackupDriver {
@@ -43,6 +46,12 @@ extension BackupDriver {
     package func profileProduction() async throws(PortError) -> DataProfile? { nil }
     package func switchDefect() async -> String? { nil }
     package func isReplica() async -> Bool { false }
+    package func defect(ofRestoring part: RestorePart) async -> String? { refusal(of: part) }
+
+    /// For a kind of part that the driver does not know.
+    package func refusal(of part: RestorePart) -> String {
+        "the backups \(name) cannot restore one \(part.kind); restore a copy with --restore-only, and take it from there"
+    }
 
     /// For a copy that no step of the plan switches to. An operator still can, so the defect counts against a drill. It
     /// does not count against a copy from which data is only read.

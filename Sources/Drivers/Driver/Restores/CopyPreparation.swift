@@ -20,6 +20,11 @@ package struct RestoreOptions: Hashable, Sendable {
     package var accepted: [FindingPattern] = []
     /// Whether the plan switches to such a copy. If so, an obstacle to a switch refuses the restore.
     package var precedesSwitch: Bool = false
+    /// The only file or table to restore.
+    package var part: RestorePart?
+
+    /// Copies with another one are not interchangeable.
+    var fingerprint: UInt64 { (queries + (part.map { [$0.rawValue] } ?? [])).fingerprint }
 
     package init(_ target: RecoveryTarget = .latest, notBefore: Timestamp? = nil, queries: [String] = []) {
         (self.target, self.notBefore, self.queries) = (target, notBefore, queries)
@@ -45,7 +50,9 @@ struct CopyPreparation: Sendable {
 
     /// Selects the backup, and refuses what is known to fail. `earlier` is an attempt whose work can be used.
     func plan(resuming earlier: RestoreRecord? = nil) async throws(PortError) -> RestoreRequest {
-        if let defect = await driver.switchDefect() {
+        if let part = options.part {
+            if let defect = await driver.defect(ofRestoring: part) { throw PortError(.rejected, defect) }
+        } else if let defect = await driver.switchDefect() {
             if options.precedesSwitch { throw PortError(.rejected, "the switch would fail: \(defect)") }
             await driver.reportSwitchDefect(defect, context)
         }
@@ -71,7 +78,8 @@ struct CopyPreparation: Sendable {
         if options.target == .latest, selection.reaches < selection.point.latest {
             request.target = .time(selection.reaches)
         }
-        (request.precedesSwitch, request.notBefore) = (options.precedesSwitch, options.notBefore)
+        request.precedesSwitch = options.precedesSwitch && options.part == nil
+        (request.part, request.notBefore) = (options.part, options.notBefore)
         if case .suspect(.shrunken, let reason) = entry.standing { request.shrinkage = reason }
         request.isNewest = catalog.points.allSatisfy { $0.time <= selection.point.time }
         let history: BackupHistory = records.history
@@ -110,7 +118,7 @@ struct CopyPreparation: Sendable {
             throw PortError(.rejected, "\(problem); check the backups, or discard copy \(earlier.name) and start again")
         }
         // With other queries, a finished copy is restored again anyway.
-        if earlier.copy == nil || earlier.queries == options.queries.fingerprint {
+        if earlier.copy == nil || earlier.queries == options.fingerprint {
             chosen.selection.reaches = earlier.reaches
         }
         if let newest, newest > chosen.selection.reaches {
@@ -128,7 +136,7 @@ struct CopyPreparation: Sendable {
             for finding in request.backup.findings { context.report(finding) }
             var copy: RestoredCopy = try await driver.restore(request, context)
             let found: [RecoveryFinding] = context.findings.drain().bounded
-            copy.findings = found.isEmpty ? nil : found
+            (copy.findings, copy.part) = (found.isEmpty ? nil : found, request.part)
             return copy
         } catch {
             guard error.code == .damaged else { throw error }
@@ -142,6 +150,14 @@ struct CopyPreparation: Sendable {
     /// - Returns: the result, for the step's output.
     /// - Throws: ``PortError/Code/rejected`` if the copy is suspect.
     func compare(_ copy: RestoredCopy, _ request: RestoreRequest) async throws(PortError) -> String {
+        // A part says nothing about the backup as a whole, so it cannot explain a small one.
+        guard request.part == nil else {
+            guard let shrinkage = request.shrinkage else { return Self.uncompared }
+            guard options.acceptsSuspect else {
+                throw PortError(.rejected, "\(request.backup.name) is suspect: \(shrinkage)")
+            }
+            return "suspect: \(shrinkage)"
+        }
         let comparison: ProfileComparison? = try await comparison(of: copy, request)
         var doubts: [String] = comparison?.doubts ?? []
         let isCompared: Bool = comparison?.isCompared == true
@@ -177,7 +193,7 @@ struct CopyPreparation: Sendable {
             return "differs from production: \(([warning] + (comparison?.differences ?? [])).excerpt())"
         }
         guard isCompared, let differences = comparison.map({ $0.differences + $0.remarks }) else {
-            return "not compared with production"
+            return Self.uncompared
         }
         return differences.isEmpty
             ? Self.match : "differs from production: \(differences.excerpt())"
@@ -254,6 +270,7 @@ struct CopyPreparation: Sendable {
     }
 
     private static let match: String = "matches production"
+    private static let uncompared: String = "not compared with production"
 
     /// They fail a drill. A recovery only repeats the finding, because the backup may have the last good content.
     private func reviewOutdatedFiles(_ files: [String]) async throws(PortError) -> String? {

@@ -55,6 +55,13 @@ package struct RestoreRecord: Hashable, Codable, Sendable {
     /// The outputs of its last finished switch or undo.
     package var outputs: [String: String] = [:]
 
+    package var hasBeenInProduction: Bool { switchNumber != nil }
+
+    /// Where the version is that is not in production; `nil` if that is unknown.
+    package var place: String? {
+        (phase == .verified ? copy?.connection : outputs["kept"]).flatMap { $0.isEmpty ? nil : $0 }
+    }
+
     /// The problem and its remedy, if its switch or undo has begun but not ended.
     func incompleteSwitch(of backup: BackupName) -> String? {
         guard phase == .switching || phase == .undoing else { return nil }

@@ -22,7 +22,10 @@ package struct RestoreWorkflow: Sendable {
     /// - Throws: ``PortError/Code/rejected`` if the name of the copy is invalid.
     package init(of backup: BackupName, driver: any BackupDriver, context: StepContext) throws(PortError) {
         // Long enough for any execution ID.
-        guard context.copy.wholeMatch(of: /[A-Za-z0-9][A-Za-z0-9._-]{0,83}/) != nil else {
+        let stem: Substring = context.copy.dropLast(
+            context.copy.hasSuffix(RestorePart.copySuffix) ? RestorePart.copySuffix.count : 0
+        )
+        guard stem.wholeMatch(of: /[A-Za-z0-9][A-Za-z0-9._-]{0,83}/) != nil else {
             let rule: String = "use at most 84 letters, digits, '-', '_' or '.', beginning with a letter or digit"
             throw PortError(.rejected, "\(ShellText.word(context.copy)) is not a valid name for a copy; \(rule)")
         }
@@ -65,7 +68,7 @@ package struct RestoreWorkflow: Sendable {
         switch operation {
         case .restore(let options):
             guard let record, let copy = record.copy, [.verified, .switching, .switched].contains(record.phase),
-                record.target == options.target.description, record.queries == options.queries.fingerprint,
+                record.target == options.target.description, record.queries == options.fingerprint,
                 record.reaches >= options.notBefore ?? record.reaches
             else { return nil }
             let findings: String =
@@ -75,7 +78,7 @@ package struct RestoreWorkflow: Sendable {
                 "took": record.took ?? "", "bytes": String(record.point.bytes ?? 0),
                 "comparison": record.comparison ?? "",
                 "summary":
-                    "restored \(backup) to \(record.reaches)\(findings): \(copy.connection)",
+                    "restored \(copy.part?.description ?? backup.rawValue) to \(record.reaches)\(findings): \(copy.connection)",
             ]
         case .switchOver:
             guard let record, [.switched, .finalizing, .finalized].contains(record.phase), try newestSwitch() == record
@@ -113,14 +116,14 @@ package struct RestoreWorkflow: Sendable {
         let refused: [RestoreRecord] = records.filter { options.acceptsSuspect || $0.copy?.findings != nil }
         let suspect: RestoreRecord? = (own.map { [$0] } ?? refused).last {
             $0.phase == .restoring && $0.point.backup == request.backup.name && $0.reaches == request.selection.reaches
-                && $0.queries == options.queries.fingerprint
+                && $0.queries == options.fingerprint
                 && $0.copy.map(CopyPreparation(driver, options, context).acceptsFindings) == true
         }
         var record = RestoreRecord(
             name: context.copy,
             phase: .restoring,
             target: options.target.description,
-            queries: options.queries.fingerprint,
+            queries: options.fingerprint,
             point: request.selection.point,
             reaches: request.selection.reaches,
             copy: suspect?.copy,
@@ -202,14 +205,18 @@ package struct RestoreWorkflow: Sendable {
             let rule: String = "only a verified copy can be put into production: restore again"
             throw PortError(.rejected, "\(subject) is in the phase \(record.phase); \(rule)")
         }
+        let before: RestoreRecord = record
         if record.phase == .verified {
             try requireNoInterruptedSwitch()
-            if let defect = await driver.switchDefect() { throw PortError(.rejected, defect) }
+            if copy.part == nil, let defect = await driver.switchDefect() { throw PortError(.rejected, defect) }
             if let interruption = context.interruption { throw interruption }
             record.switchNumber = (try ledger.records().lastSwitched?.switchNumber ?? 0) + 1
         }
         try advance(&record, to: .switching)
-        record.outputs = try await driver.switchOver(to: copy, driverContext(of: record))
+        do throws(PortError) { record.outputs = try await driver.switchOver(to: copy, driverContext(of: record)) } catch
+        {
+            throw retracting(to: before, after: error)
+        }
         try advance(&record, to: .switched)
     }
 
@@ -226,14 +233,24 @@ package struct RestoreWorkflow: Sendable {
             let remedy: String = "undo that switch first: \(command(.undo, copy: newest.name))"
             throw PortError(.rejected, "\(subject) has been replaced by \(newest.name); \(remedy)")
         }
+        let before: RestoreRecord = record
         try advance(&record, to: .undoing)
-        record.outputs = try await driver.undoSwitch(to: copy, driverContext(of: record))
+        do throws(PortError) { record.outputs = try await driver.undoSwitch(to: copy, driverContext(of: record)) } catch
+        {
+            throw retracting(to: before, after: error)
+        }
         try advance(&record, to: .undone)
+    }
+
+    /// The refused switch of a part has changed nothing, and must not stop the backups as an incomplete one would.
+    private func retracting(to before: RestoreRecord, after failure: PortError) -> PortError {
+        if before.copy?.part != nil, failure.code == .rejected, context.interruption == nil { try? store(before) }
+        return failure
     }
 
     private func discard(deletesKeptData: Bool) async throws(PortError) {
         var record: RestoreRecord = try existingRecord()
-        if record.switchNumber != nil {
+        if record.hasBeenInProduction {
             try requireNoInterruptedSwitch()
             guard deletesKeptData else {
                 let kept: String = record.phase.displacesOriginal ? "the data that it replaced" : "it"

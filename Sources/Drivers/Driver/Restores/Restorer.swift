@@ -66,6 +66,8 @@ package struct RestoreRequest: Hashable, Sendable {
     package var precedesSwitch: Bool = false
     /// The oldest recovery point that the loss gate has passed.
     package var notBefore: Timestamp?
+    /// The only file or table to restore.
+    package var part: RestorePart?
     /// Whether `latest` was requested, even if a retry has pinned the ``target`` to a time.
     package let acceptsNewer: Bool
     /// Why the catalog doubts the backup's size.
@@ -110,6 +112,9 @@ package struct RestoredCopy: Hashable, Codable, Sendable {
     package var findings: [RecoveryFinding]?
     /// Whether an operator has overridden the driver's doubts about it.
     package var hasAcceptedDoubts: Bool?
+    /// The only file or table that it has. Its switch and its undo then change all or nothing, and throw
+    /// ``PortError/Code/rejected`` only if production is as it was.
+    package var part: RestorePart?
 
     /// The end of a step's summary.
     var warningText: String { (warnings ?? []).isEmpty ? "" : "; warning: \((warnings ?? []).excerpt())" }

@@ -86,7 +86,7 @@ extension StepContext {
             }
             // The output of a hook is limited, and a status may contain a counter.
             let isNew: Bool = !status.lazy.filter(\.isLetter).elementsEqual((shown?.status ?? "").filter(\.isLetter))
-            if isNew || .now - (shown?.at ?? start) >= RestoreProgress.interval(after: elapsed) {
+            if isNew || .now - (shown?.at ?? start) >= PhaseProgress.interval(after: elapsed) {
                 if !status.isEmpty { print(status.onOneLine) }
                 shown = (status, .now)
             }

@@ -13,6 +13,8 @@ struct TakeRecord: Hashable, Codable, Sendable {
     /// The start of its last complete backup, and the data that was in production then.
     var takenAt: Timestamp?
     var generation: DataGeneration?
+    /// How long that backup took.
+    var took: Duration?
     /// The ``BackupTaker/places`` of the last attempt.
     var places: [String]?
     /// Set from the start of an attempt until one succeeds, so that a killed attempt is repeated.
@@ -141,7 +143,8 @@ package struct TakeSchedule: Sendable {
     func generation() throws(PortError) -> DataGeneration {
         let copies: [RestoreRecord] = restoredCopies
         if let problem = incompleteSwitch(among: copies) { throw PortError(.rejected, problem) }
-        let copy: String? = copies.filter(\.phase.displacesOriginal).lastSwitched?.name
+        // One file or table does not make it other data.
+        let copy: String? = copies.filter { $0.phase.displacesOriginal && $0.copy?.part == nil }.lastSwitched?.name
         guard let application = definition.application else { return DataGeneration(epoch: 0, copy: copy) }
         guard let epoch = directories.activeEpoch(of: application) else {
             throw PortError(

@@ -135,7 +135,7 @@ package struct TakeWorkflow: Sendable {
             let name: String = try await freeingSpace(in: generation) { () async throws(PortError) -> String in
                 try await take(as: author, of: generation)
             }
-            (record.takenAt, record.generation) = (start, generation)
+            (record.takenAt, record.generation, record.took) = (start, generation, clock.wall - start)
             try records.store(record)
             ServiceStops(of: driver.name, in: context.directories).reset()
             summary = "took \(name) in \((clock.wall - start).rough)"
@@ -444,6 +444,21 @@ package struct TakeWorkflow: Sendable {
             restoring: restoring
         )
         return backups.map { ($0.name, kept[$0.name]) }
+    }
+
+    /// Prints how far a backup probably is, by the duration of the last one, until the task is cancelled.
+    package func reportProgress() async {
+        let (start, expected): (Instant, Duration) = (clock.instant, records.take.took ?? .zero)
+        while (try? await Task.sleep(for: PhaseProgress.interval(after: clock.instant - start))) != nil {
+            let elapsed: Duration = clock.instant - start
+            let progress = PhaseProgress(
+                "backing up",
+                done: UInt64(clamping: elapsed.wholeMilliseconds),
+                of: UInt64(clamping: expected.wholeMilliseconds),
+                after: elapsed
+            )
+            context.print(progress.description)
+        }
     }
 
     // MARK: Exclusion

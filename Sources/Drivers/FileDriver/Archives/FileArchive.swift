@@ -10,8 +10,10 @@ protocol FileArchive: Sendable {
     var location: BackupListing.Location? { get }
     func list(_ request: ListingRequest) async throws(PortError) -> BackupListing
     func inspect(_ backup: BackupFacts, checksRepository: Bool) async throws(PortError) -> BackupFacts
-    /// Extracts at least the backup's root, with its parents, into the directory.
-    func extract(_ request: RestoreRequest, into directory: Directory, _ context: StepContext) async throws(PortError)
+    /// Extracts at least the backup's root, with its parents, into the directory. Unless `paths` is empty, only those below
+    /// the root are needed.
+    func extract(_ request: RestoreRequest, only paths: [String], into directory: Directory, _ context: StepContext)
+        async throws(PortError)
 }
 
 extension BackupFacts {

@@ -90,7 +90,9 @@ struct ResticRepository: FileArchive {
         return facts
     }
 
-    func extract(_ request: RestoreRequest, into directory: Directory, _ context: StepContext) async throws(PortError) {
+    func extract(_ request: RestoreRequest, only paths: [String], into directory: Directory, _ context: StepContext)
+        async throws(PortError)
+    {
         let backup: BackupFacts = request.backup
         let horizon: Timestamp? = backup.details[Self.horizonKey].flatMap { Timestamp(written: $0) }
         if case .time(let target) = request.target, let horizon, target < horizon {
@@ -98,7 +100,10 @@ struct ResticRepository: FileArchive {
             let choice: String = backup.details[Self.previousKey].map { "; the snapshot before it is \($0)" } ?? ""
             context.print("warning: \(risk), because restic records the end of a backup only since 0.17\(choice)")
         }
-        let filter: [String] = root.isEmpty ? [] : ["--include=/\(root.joined(separator: "/").escapedForGlob)"]
+        let wanted: [[Substring]] = paths.isEmpty ? [root] : paths.map { root + $0.pathSegments }
+        let filter: [String] = wanted.filter { !$0.isEmpty }.map {
+            "--include=/\($0.joined(separator: "/").escapedForGlob)"
+        }
         let cache: [String] = Self.cacheOptions(forRestoreInto: directory, context)
         let restore: Command = command(["restore", backup.name, "--target=\(directory)"] + filter + cache)
         _ = try await BackupTool(restore, errorCodes: [1: .rejected]).output(atMost: 0)

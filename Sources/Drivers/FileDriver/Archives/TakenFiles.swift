@@ -56,16 +56,24 @@ struct TakenFiles: FileArchive, ResticSource {
     }
 
     /// Reports how the copy differs from what the backup has recorded.
-    func extract(_ request: RestoreRequest, into directory: Directory, _ context: StepContext) async throws(PortError) {
+    func extract(_ request: RestoreRequest, only paths: [String], into directory: Directory, _ context: StepContext)
+        async throws(PortError)
+    {
         let details: [String: String] = request.backup.details
         guard let snapshot = details[Self.snapshotKey], let root = request.backup.root else { return }
         let cache: [String] = ResticRepository.cacheOptions(forRestoreInto: directory, context)
+        let copies: [String] = (details[Self.copiesKey] ?? "").split(separator: Self.separator).map { String($0) }
+        let wanted: [String] = paths.flatMap { path in ([""] + copies).map { $0 + root.appending(path).path } }
+        let filter: [String] = wanted.map { "--include=\($0.escapedForGlob)" }
         var findings: [RecoveryFinding] = []
         for id in [snapshot, details[Self.lateKey]].compactMap(\.self) {
-            findings += try await restore(id, of: root, into: directory, options: cache)
+            findings += try await restore(id, of: root, into: directory, options: cache + filter)
         }
-        let places: [Directory] = (details[Self.copiesKey] ?? "").split(separator: Self.separator).map {
-            directory.appending(String($0))
+        let places: [Directory] = copies.map(directory.appending)
+        guard paths.isEmpty else {
+            for finding in findings { context.report(finding) }
+            for place in places where place.exists { try await SQLiteCopies.apply(place, to: directory) }
+            return
         }
         // It would be an entry that the first snapshot lacks, if the agent's state is in the directory.
         let late: Directory? = details[Self.lateKey] == nil ? nil : places.last

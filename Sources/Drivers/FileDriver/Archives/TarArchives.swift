@@ -129,7 +129,9 @@ struct TarArchives: FileArchive {
     }
 
     /// Extracts everything, because hard links may lead out of the root.
-    func extract(_ request: RestoreRequest, into directory: Directory, _ context: StepContext) async throws(PortError) {
+    func extract(_ request: RestoreRequest, only _: [String], into directory: Directory, _ context: StepContext)
+        async throws(PortError)
+    {
         guard let archive = try await archives.decode(request.backup) else { throw PortError(.rejected, Self.notTar) }
         if let root = request.backup.root, root.path != "/", request.backup.hasImplicitRoot {
             let top = Directory(path: directory.path + root.path)

@@ -98,6 +98,29 @@ struct PatroniMember: Sendable {
     static let timeLimit: Duration = .seconds(3)
 }
 
+extension ConfiguredDatabase {
+    /// Only the host that has restored a copy knows it. If Patroni has elected another leader since, that host's member
+    /// takes over again before it switches to the copy, or undoes that.
+    func takePatroniLead(in context: StepContext) async throws(PortError) {
+        guard let patroni = definition.patroni else { return }
+        let member = try PatroniMember(patroni, over: WebClient())
+        try await context.wait(.server, within: .seconds(120)) { () async throws(PortError) -> String? in
+            if try await member.api.configuration().isStandbyCluster { return nil }
+            guard let leader = try await member.api.members().leader else {
+                return "waiting for Patroni to elect a leader"
+            }
+            if leader.name != member.name {
+                context.print(
+                    "\(leader.name) leads now: asking Patroni to switch over to \(member.name), which has the copy"
+                )
+                try await member.api.switchOver(from: leader, to: member.name)
+            }
+            let state: ReplicationState? = try? ReplicationState(of: try place(), within: PatroniMember.timeLimit)
+            return state?.hasNothingOfItsOwn == false ? nil : "waiting for Patroni to promote \(member.name)"
+        }
+    }
+}
+
 extension PortError {
     /// A failure that may pass stays one.
     init(_ failure: PostgresFailure, of server: String) {

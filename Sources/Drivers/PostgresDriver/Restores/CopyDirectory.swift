@@ -166,7 +166,7 @@ struct CopyDirectory: Sendable {
         let start = SystemTime().instant
         print(phase)
         while (try? await Task.sleep(for: .seconds(5))) != nil {
-            print("\(RestoreProgress(phase, done: await done(), of: total, after: SystemTime().instant - start))")
+            print("\(PhaseProgress(phase, done: await done(), of: total, after: SystemTime().instant - start))")
         }
     }
 

@@ -93,7 +93,10 @@ struct HostedServer: SwitchDestination {
 
     func openSession(isSwitching _: Bool) async throws(PortError) -> SuperuserSession {
         if let live = try await primarySession() { return live }
-        throw PortError(.rejected, "\(key) is a read replica: promote it, or connect to the primary")
+        let remedy: String =
+            configured.definition.patroni == nil
+            ? "promote it, or connect to the primary" : "make it the leader with patronictl switchover"
+        throw PortError(.rejected, "\(key) is a read replica: \(remedy)")
     }
 
     /// A switch neither starts nor promotes it.

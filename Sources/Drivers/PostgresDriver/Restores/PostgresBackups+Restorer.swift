@@ -39,6 +39,17 @@ extension PostgresBackups: Restorer {
         if let server { try await server.createDirectoryForCopies() } else { try await requireScratch() }
         let control: ControlData? = try? await production()?.files.control()
         input.replay?.production = control
+        if let part = request.part {
+            let (restored, content): (RestoredCopy, CopyDirectory.Content) = try await restore(
+                table: part.name,
+                from: input,
+                into: copy
+            )
+            if case .time(let time) = request.target, let end = content.exhaustedAt, let control {
+                try await server?.requireNoCommit(after: end, upTo: time, control)
+            }
+            return restored
+        }
         let found: Mutex<Findings> = Mutex(([:], []))
         // Also after an error: they may explain a failed query.
         defer { for warning in found.withLock({ $0.warnings }) { context.print("warning: \(warning)") } }
@@ -264,6 +275,15 @@ extension PostgresBackups: Restorer {
     }
 
     package func switchOver(to copy: RestoredCopy, _ context: StepContext) async throws(PortError) -> [String: String] {
+        if copy.part != nil {
+            return try await changeTable(
+                .switchOver,
+                of: copy,
+                in: try directory(beside: try server(context), context),
+                context
+            )
+        }
+        try await replaced?.takePatroniLead(in: context)
         if let remote = hosted() {
             guard let change = try hostedSwitch(to: copy, context) else { throw remote.refusalOfBaseBackup }
             var result: [String: String] = try await change.run()
@@ -322,6 +342,15 @@ extension PostgresBackups: Restorer {
     }
 
     package func undoSwitch(to copy: RestoredCopy, _ context: StepContext) async throws(PortError) -> [String: String] {
+        if copy.part != nil {
+            return try await changeTable(
+                .undo,
+                of: copy,
+                in: try directory(beside: try server(context), context),
+                context
+            )
+        }
+        try await replaced?.takePatroniLead(in: context)
         if hosted() != nil {
             guard let change = try hostedSwitch(to: copy, context) else { return [:] }
             guard try ServerFiles.pathExists(change.copy.data) else {
@@ -353,6 +382,10 @@ extension PostgresBackups: Restorer {
             else { return }
             defer { lock.release() }
             return try await copy.remove()
+        }
+        if copy?.part != nil {
+            try context.beginDeletion()
+            return try await directory(beside: try server(context), context).remove()
         }
         guard replaced?.definition.server != nil else {
             if definition?.scratch == nil { try await requireScratch() }

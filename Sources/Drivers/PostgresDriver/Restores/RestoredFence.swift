@@ -60,6 +60,10 @@ enum RestoredFence {
         try await loaded.run("\(closing)\n\(TableFenceSetup.coverageScript)")
     }
 
+    static func remove(from restored: SuperuserSession) async throws(PortError) {
+        if try await restored.holds(isInstalled) { try await restored.run(removal) }
+    }
+
     private static let isInstalled: String = "to_regclass('holdfast.lease_holder') IS NOT NULL"
     private static let writable: String = "SET default_transaction_read_only = off;"
     /// A permission without a deadline would still be valid on the server that made the dump.

@@ -39,56 +39,40 @@ struct BackupCommand: EverydayCommand {
         guard !takeOver else { throw .standaloneOnly }
         let cluster: Cluster = try connection.cluster(in: environment)
         let plan: Plan = try await plan(on: cluster)
-        let scenario: Scenario = try plan.backupScenario()
+        let hooks: Set<HookName> = Set(try await cluster.ask(.agents).flatMap(\.hooks))
+        let scenario: Scenario = try plan.backupScenario(
+            taking: plan.checkedBackups.filter { hooks.contains($0.takeHook) }
+        )
         let run = RunRequest(scenario.id, application: plan.application, reason: "backup on demand", dryRun: false)
         guard case .execution(let begun, _, _) = try await cluster.send(run.command).body else { throw .otherVersion }
-        if output.output == .text { environment.print(StyledText("taking the backup as \(begun.id)", .faint)) }
-        let ended: ExecutionView = try await ExecutionFollower(
-            cluster,
-            isSilent: true,
-            isVerbose: false,
-            in: environment
-        )
-        .follow(begun.id)
+        var follower = ExecutionFollower(cluster, isSilent: output.output == .json, isVerbose: false, in: environment)
+        follower.showsVerdict = false
+        let ended: ExecutionView = try await follower.follow(begun.id)
         if let failure = ended.failure(isSilent: true, in: environment) { throw failure }
-        let taken: [Taken] = scenario.runbook.map { step in
-            let name: String? = ended.steps.first { $0.id == step.id }?.outputs["backup"]
-            return Taken(
-                backup: BackupName(step.action.with["backup"]?.scalarText ?? ""),
-                summary: name.map { "took \($0)" } ?? "taken"
-            )
+        var taken: [Taken] = []
+        for set in scenario.takenBackups {
+            let steps: [StepID] = scenario.runbook.filter { $0.takenBackup == set }.map(\.id)
+            guard let step = ended.steps.first(where: { steps.contains($0.id) && $0.state == .succeeded }) else {
+                throw CommandFailure(.failed, "no backup of \(set) was taken: see holdfast executions show \(ended.id)")
+            }
+            taken.append(Taken(backup: set, summary: step.outputs["backup"].map { "took \($0)" } ?? "taken"))
         }
         try show(taken, in: environment)
     }
 
     func run(standalone session: StandaloneSession) async throws(CommandFailure) {
-        guard let region = try await Agenda.read(in: session).active else {
-            throw CommandFailure(
-                .refused,
-                "a move is not finished, so no region has the production data: see holdfast status"
-            )
-        }
-        let host: any StandaloneHost = try session.environment.requireHost()
-        let backups: [PendingBackup] = try host.backups(
-            of: session.plan,
-            session.paths,
-            in: region,
-            takingOver: takeOver
-        )
-        guard !backups.isEmpty else {
-            throw CommandFailure(
-                .usage,
-                "Holdfast takes no backups of \(session.plan.application): see restore/taking.md in the guide"
-            )
-        }
         var (taken, failures): ([Taken], [String]) = ([], [])
         // One that fails must not cost the others.
-        for backup in backups where !Task.isCancelled {
-            session.print([StyledText("taking the backup \(backup.name)", .faint)])
+        for set in try await session.takenBackups().sets where !Task.isCancelled {
+            guard let take = set.take else { continue }
+            session.print([StyledText("taking the backup \(set.name)", .faint)])
             do throws(CommandFailure) {
-                taken.append(Taken(backup: backup.name, summary: try await backup.take()))
+                let summary: String = try await take(takeOver) {
+                    session.print([StyledText("  \($0)", .faint).verbatim])
+                }
+                taken.append(Taken(backup: set.name, summary: summary))
             } catch {
-                failures.append("the backup \(backup.name) has failed: \(error.message)")
+                failures.append("the backup \(set.name) has failed: \(error.message)")
             }
         }
         guard !Task.isCancelled else { throw .stoppedByOperator }
@@ -101,24 +85,35 @@ struct BackupCommand: EverydayCommand {
     }
 }
 
+extension Step {
+    fileprivate var takenBackup: BackupName? {
+        action.agentStep == .backupTake ? action.with["backup"]?.scalarText.map { BackupName($0) } : nil
+    }
+}
+
+extension Scenario {
+    fileprivate var takenBackups: [BackupName] { runbook.compactMap(\.takenBackup).unique }
+}
+
 extension Plan {
-    /// Of those that do nothing but take backups, the one that takes the most.
-    fileprivate func backupScenario() throws(CommandFailure) -> Scenario {
+    /// Of those that do nothing but take backups, and take at least these, the one that takes the most.
+    fileprivate func backupScenario(taking required: [BackupName]) throws(CommandFailure) -> Scenario {
         let found: [Scenario] = scenarios.filter { scenario in
-            !scenario.movesRegion && !scenario.runbook.isEmpty
-                && scenario.runbook.allSatisfy { $0.action.agentStep == .backupTake }
+            !scenario.movesRegion && !scenario.runbook.isEmpty && scenario.runbook.allSatisfy { $0.takenBackup != nil }
+                && required.allSatisfy(scenario.takenBackups.contains)
         }
-        if let chosen = found.max(by: { $0.runbook.count < $1.runbook.count }) { return chosen }
+        if let chosen = found.max(by: { $0.takenBackups.count < $1.takenBackups.count }) { return chosen }
         guard !checkedBackups.isEmpty else {
             throw CommandFailure(
                 .usage,
                 "the plan of \(application) has no backups: see restore/cluster-backups.md in the guide"
             )
         }
+        let names: [String] = (required.isEmpty ? checkedBackups : required).map(\.rawValue).sorted()
         throw CommandFailure(
             .usage,
-            "add this under scenarios in the plan of \(application), and apply it:\n"
-                + BackupScenario.lines(taking: checkedBackups.map { "\($0)" }.sorted()).joined(separator: "\n")
+            "no scenario takes all backups of \(application); put this under scenarios in its plan, and apply it:\n"
+                + BackupScenario.lines(taking: names).joined(separator: "\n")
         )
     }
 }

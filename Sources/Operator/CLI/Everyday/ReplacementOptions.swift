@@ -27,7 +27,14 @@ struct ReplacementOptions: ParsableArguments {
         let preview = Preview(environment: environment, output: output, isDryRun: false)
         let accepted: Duration? = try await preview.show(accepting: acceptLoss?.duration) {
             loss async throws(CommandFailure) in
-            try await cluster.send(command(true, loss), withSecretsFrom: environment)
+            let trial: OperatorCommand = command(true, loss)
+            let answer: OperatorAnswer = try await cluster.send(trial, withSecretsFrom: environment)
+            // A controller that does not know parts would replace everything.
+            guard let part = RunRequest(trial)?.part else { return answer }
+            guard case .run(let view) = answer.body, view.restores?.first?.part == part.rawValue else {
+                throw .otherVersion
+            }
+            return answer
         }.acceptedLoss
         try await preview.confirm(question)
         return command(false, accepted)

@@ -3,6 +3,7 @@ import Client
 import Domain
 import OperatorAPI
 import Runbook
+import Setup
 
 /// `holdfast restore`.
 struct RestoreCommand: EverydayCommand {
@@ -12,6 +13,8 @@ struct RestoreCommand: EverydayCommand {
         discussion: """
             It first shows what it would replace and lose, and asks on a terminal. The backup is restored beside \
             production and verified before anything is replaced. holdfast undo puts the previous data back.
+
+            With --file or --table, it replaces only that, and the application keeps running.
 
             holdfast recovery-points lists the times that can be restored. After an interruption, repeat the command.
             """
@@ -25,6 +28,13 @@ struct RestoreCommand: EverydayCommand {
         )
     )
     var to: String
+    @Option(help: ArgumentHelp("Restore only this file or directory.", valueName: "path")) var file: String?
+    @Option(help: ArgumentHelp("Restore only this table of PostgreSQL.", valueName: "[database.][schema.]table"))
+    var table: String?
+    @Option(
+        help: ArgumentHelp("With --file or --table: the backups that have it, if several could.", valueName: "name")
+    )
+    var from: String?
     @Flag(help: "Restore and verify a copy, print how to connect to it, and leave production as it is.")
     var restoreOnly: Bool = false
     @Option(
@@ -42,6 +52,16 @@ struct RestoreCommand: EverydayCommand {
     var subject: ApplicationID? { application }
     var changesState: Bool { !replacement.dryRun }
     var preemptsDrills: Bool { !replacement.dryRun }
+
+    private var part: RestorePart? { file.map { .file($0.asAbsolutePath) } ?? table.map { .table($0) } }
+
+    func validate() throws {
+        if file != nil, table != nil { throw ValidationError("restore --file and --table one after the other") }
+        if file ?? table == "" {
+            throw ValidationError("--file or --table is empty; check for an unset shell variable")
+        }
+        if from != nil, part == nil { throw ValidationError("--from needs --file or --table") }
+    }
 
     func run(in environment: CommandEnvironment) async throws(CommandFailure) {
         guard !answers.isUsed else { throw .standaloneOnly }
@@ -61,10 +81,12 @@ struct RestoreCommand: EverydayCommand {
     }
 
     func run(standalone session: StandaloneSession) async throws(CommandFailure) {
-        let run: RunRequest = try request(in: session.plan)
+        var run: RunRequest = try request(in: session.plan)
+        if let part, run.backup == nil { run.backup = try await backups(with: part, session) }
         try await StandaloneRun(
             session: session,
-            job: .scenario(run.scenario, restoreOnly: restoreOnly),
+            job: part.map { .part($0, of: run.backup, run.scenario, restoreOnly: restoreOnly) }
+                ?? .scenario(run.scenario, restoreOnly: restoreOnly),
             options: answers,
             reason: run.reason,
             inputs: run.inputs,
@@ -76,8 +98,25 @@ struct RestoreCommand: EverydayCommand {
         ).run(follow: true)
     }
 
+    /// `nil` if several may have it.
+    private func backups(with part: RestorePart, _ session: StandaloneSession) async throws(CommandFailure)
+        -> BackupName?
+    {
+        let region: RegionID = try await session.applyPlan().active
+        let sets: [LocalBackupSet] = try session.backups(in: region).filter { $0.mayHave(part) }
+        guard !sets.isEmpty else {
+            let remedy: String = "to take it from a restored copy, use --restore-only without --\(part.kind)"
+            let kind: String = file == nil ? "of PostgreSQL" : "of a directory with that path"
+            throw CommandFailure(
+                .usage,
+                "\(part) cannot be restored alone, because \(session.plan.application) has no backups \(kind); \(remedy)"
+            )
+        }
+        return sets.count == 1 ? sets.first?.name : nil
+    }
+
     private func question(about run: RunRequest) -> String? {
-        restoreOnly || replacement.yes ? nil : "Replace the data of \(run.application)?"
+        restoreOnly || replacement.yes ? nil : "Replace \(part?.description ?? "the data") of \(run.application)?"
     }
 
     private func request(in plan: Plan) throws(CommandFailure) -> RunRequest {
@@ -91,6 +130,7 @@ struct RestoreCommand: EverydayCommand {
         for input in scenario.recoveryTargets { run.inputs[input.rawValue] = to }
         (run.restoreOnly, run.overrides) = (restoreOnly, overrides.flatMap(\.gates))
         run.acceptedLoss = replacement.acceptLoss?.duration
+        (run.part, run.backup) = (part, from.map { BackupName($0) })
         return run
     }
 }

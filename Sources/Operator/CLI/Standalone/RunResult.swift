@@ -46,7 +46,7 @@ struct RunResult {
             throw waiting(execution, resumedBy: command).alreadyShown
         }
         session.print(
-            ExecutionText.result(view) + nextSteps(after: view, execution.state.header)
+            ExecutionText.result(view) + nextSteps(after: view)
         )
         let day: Substring = (view.startedAt ?? environment.now).description.prefix { $0 != "T" }
         let path: String = options.report ?? "\(session.paths.reports)/\(day)-\(view.id).html"
@@ -57,16 +57,14 @@ struct RunResult {
         try session.output.requireSuccess(of: view, in: environment)
     }
 
-    private func nextSteps(after view: ExecutionView, _ header: ExecutionHeader) -> [StyledText] {
+    private func nextSteps(after view: ExecutionView) -> [StyledText] {
         // A blank server has no earlier data to return to.
         if view.canBeUndone, (try? TextFile.read(session.paths.recovery)) == view.id.rawValue { return [] }
-        return RunText.nextSteps(after: view, undo: session.command("executions", "undo", view.id.rawValue)) { step in
-            guard let action = header.runbook.first(where: { $0.id == step })?.action, let backup = action.backup,
-                let region = action.text("region", in: header.scope)
-            else { return nil }
-            return
-                "holdfast agent backup discard \(backup) --config \(ShellText.word(session.paths.agentFile(of: RegionID(region))))"
-        }
+        return RunText.nextSteps(
+            after: view,
+            undo: session.command("executions", "undo", view.id.rawValue),
+            discard: session.command("discard", session.file)
+        )
     }
 
     /// What the execution waits for, and the options that answer it.

@@ -74,7 +74,7 @@ struct StandaloneRun {
     private var resumeCommand: String {
         let junit: String = options.junit.map { " --junit \(ShellText.word($0))" } ?? ""
         let report: String = options.report.map { " --report \(ShellText.word($0))" } ?? ""
-        return job.command(in: session) + junit + report
+        return job.command(restoringTo: inputs.values.first, in: session) + junit + report
     }
 
     /// Succeeds only if this command is a retry of the one that has run it.
@@ -123,7 +123,7 @@ struct StandaloneRun {
     private func resume(_ open: Execution, _ state: StandaloneState) async throws(CommandFailure) -> GivenAnswers {
         let header: ExecutionHeader = open.state.header
         let choices: String = """
-            to resume it: \(StandaloneJob(of: header, state.plan).command(in: session))
+            to resume it: \(StandaloneJob.command(resuming: header, state.plan, in: session))
             to abandon it: \(session.command("executions", "abort", open.id.rawValue)) --reason …
             """
         guard job.matches(header, state.plan), !isDryRun else {
@@ -223,7 +223,7 @@ struct StandaloneRun {
             && (scenario.waitsForLastWrite || ["switchover", "failback"].contains(scenario.id.rawValue))
         if isPlanned, scenario.movesRegion { try refuseDowntimeLimit(of: scenario) }
         try await requireOwnership(
-            for: job == .scenario(scenario.id, restoreOnly: true) ? scenario.runbook.untilRestored : scenario.runbook,
+            for: job.isRestoreOnly ? scenario.runbook.untilRestored : scenario.runbook,
             isInPlace: isInPlace,
             isPlanned: isPlanned,
             state
@@ -270,7 +270,7 @@ struct StandaloneRun {
     private func scenario(in plan: Plan) async throws(CommandFailure) -> Scenario {
         let id: ScenarioID
         switch job {
-        case .scenario(let named, _): id = named
+        case .scenario(let named, _), .part(_, _, let named, _): id = named
         case .drill(let name):
             guard let drill = plan.drill(name) else {
                 throw unknown("drill", name.rawValue, among: plan.drills.map(\.id.rawValue))
@@ -329,7 +329,7 @@ struct StandaloneRun {
                 return .undo(execution, reason: reason, dryRun: true, acceptedLoss: loss)
             }
             return isDryRun ? nil : .undo(execution, reason: reason, dryRun: false, acceptedLoss: accepted)
-        case .scenario(_, let restoreOnly):
+        case .scenario(_, let restoreOnly), .part(_, _, _, let restoreOnly):
             let typed: [String: String] =
                 try await Prompts(session)?.values(of: scenario.inputs ?? [], given: answers.scenarioInputs)
                 ?? answers.scenarioInputs
@@ -348,6 +348,7 @@ struct StandaloneRun {
             }
             var run = RunRequest(scenario.id, application: application, reason: reason, dryRun: true)
             (run.inputs, run.restoreOnly, run.overrides) = (values, restoreOnly, overrides)
+            if case .part(let part, let backup, _, _) = job { (run.part, run.backup) = (part, backup) }
             _ = try await showDryRun { loss in
                 run.acceptedLoss = loss
                 return run.command

@@ -53,9 +53,9 @@ package protocol StandaloneHost: Sendable {
     func archiveLogs(upTo time: Timestamp, isChosen: Bool, of plan: Plan, _ paths: StandalonePaths, in region: RegionID)
         async
 
-    /// The backups that Holdfast takes in that region.
-    func backups(of plan: Plan, _ paths: StandalonePaths, in region: RegionID, takingOver: Bool) throws(CommandFailure)
-        -> [PendingBackup]
+    /// The backups that the commands file defines for that region.
+    func backups(of plan: Plan, _ paths: StandalonePaths, in region: RegionID) throws(CommandFailure)
+        -> [LocalBackupSet]
 
     /// Does what is due, and returns when nothing runs any more. It returns at once if another process does that.
     func runSchedule(
@@ -67,17 +67,6 @@ package protocol StandaloneHost: Sendable {
 
     /// Stops a drill that the schedule runs, and blocks until it has released the journal. Returns whether there was one.
     func interruptScheduledDrill(_ paths: StandalonePaths) -> Bool
-}
-
-/// A backup that can be taken now.
-package struct PendingBackup: Sendable {
-    package let name: BackupName
-    /// Returns its summary.
-    package let take: @Sendable () async throws(CommandFailure) -> String
-
-    package init(name: BackupName, take: @escaping @Sendable () async throws(CommandFailure) -> String) {
-        (self.name, self.take) = (name, take)
-    }
 }
 
 /// What a plan and its journal ask of the schedule at one moment.

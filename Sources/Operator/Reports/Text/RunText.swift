@@ -20,7 +20,7 @@ package enum RunText {
     package static func nextSteps(
         after execution: ExecutionView,
         undo: String? = nil,
-        discard: (StepID) -> String? = { _ in nil }
+        discard: String = "on the agent's host, holdfast-agent backup discard NAME"
     )
         -> [StyledText]
     {
@@ -28,7 +28,7 @@ package enum RunText {
             execution.steps.filter { $0.uses == action.name && $0.attempt > 0 }.compactMap { $0.outputs[name] }
         }
         if execution.canBeUndone {
-            return outputs("kept", of: .switchOver).map { row("previous data", $0) }
+            return outputs("kept", of: .switchOver).filter { !$0.isEmpty }.map { row("previous data", $0) }
                 + [row("to undo", (undo ?? "holdfast executions undo \(execution.id)") + " --reason …")]
         }
         guard execution.source == execution.target,
@@ -36,11 +36,7 @@ package enum RunText {
         else { return [] }
         let copies: [String] = outputs("connection", of: .restore) + outputs("kept", of: .undo)
         let commands: [String] = execution.steps.filter { $0.uses == BackupAction.restore.name && $0.attempt > 0 }
-            .compactMap { step in
-                step.outputs["copy"].map {
-                    (discard(step.id) ?? "on the agent's host, holdfast-agent backup discard NAME") + " --copy \($0)"
-                }
-            }
+            .compactMap { $0.outputs["copy"] }.map { "\(discard) --copy \($0)" }
         let cleanUp: [StyledText] = commands.unique.map { row("to delete it", $0) }
         return copies.map { row("restored copy", $0) } + cleanUp
     }

@@ -169,7 +169,8 @@ extension InitCommand {
         }
     }
 
-    private var clusterOption: String? {
+    /// The first given option that only a cluster takes.
+    var clusterOption: String? {
         let own: ApplicationOptions = answers.settings
         let web: String? = composeDirectory == nil ? own.web : nil
         let values: KeyValuePairs<String, String?> = [

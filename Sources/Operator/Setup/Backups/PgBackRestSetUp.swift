@@ -172,7 +172,7 @@ extension PgBackRestSetUp {
         try await run(
             "stanza-create",
             remedy:
-                "if the repository has a lost server's backups, restore them first (see start/backups.md); otherwise name another, or add --dumps"
+                "if the repository has a lost server's backups, restore them first (see restore/one-server.md); otherwise name another, or add --dumps"
         )
     }
 

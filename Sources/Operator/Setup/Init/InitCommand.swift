@@ -6,65 +6,8 @@ import Domain
 struct InitCommand: RunnableCommand {
     static let configuration = CommandConfiguration(
         commandName: "init",
-        abstract: "Sets up a cluster with its CA, host bundles and a first plan, or the backups of one server.",
-        discussion: """
-            On a terminal it asks for what you leave out. With the cluster's name, --active and --standby it asks nothing:
-
-            holdfast init acme --active us-east-1=10.1.0.5,10.1.0.6 --standby us-west-2=10.2.0.5,10.2.0.6 --witness \
-            eu-west-1=10.3.0.5,10.3.0.6
-
-            It creates a directory with a setup script (bundle) for each host, and changes nothing else. It then \
-            prints the commands that install the bundles. If you lose your place, holdfast check shows the next one.
-
-            With --postgres and --repository, the cluster also takes backups, copies them to the other region, and \
-            tests a restore every week. It archives the WAL with pgBackRest where that is possible, and takes dumps otherwise:
-
-            holdfast init acme --active east=10.1.0.5 --standby west=10.2.0.5 --witness third=10.3.0.5 --postgres 15/main \
-            --repository east=sftp:10.1.0.9:/srv/shop --repository west=sftp:10.2.0.9:/srv/shop
-
-            With --patroni, it adopts a running Patroni cluster and its standby cluster. Name one member in each region: \
-            it finds the others over ssh, and no database is restarted. Then run holdfast deploy:
-
-            holdfast init acme --patroni --active east=10.1.0.5 --standby west=10.2.0.5 --witness third=10.3.0.5,10.3.0.6
-
-            With --from, it creates a cluster for a plan that you have been running without one. The plan keeps its \
-            commands and history, but from then on runs only through the cluster.
-
-            Such a cluster has one controller. It monitors the application, has no split-brain protection, and asks \
-            for approval before every failover. One server is enough:
-
-            holdfast init acme --from shop.yaml --active 10.1.0.5
-
-            Add --aws monitored or --aws automatic to generate CloudFormation for the hosts, networks and IAM roles, and \
-            to see the monthly cost. With monitored, you get one controller. With automatic, you get three and the \
-            plan's split-brain protection, but the history is not carried over:
-
-            holdfast init acme --from shop.yaml --aws automatic
-
-            With --kubernetes, it generates Helm values, Secrets and Roles for one Kubernetes cluster per region. \
-            Instead of hosts, give the addresses of two load balancers: the application's, then the controller's. The \
-            witness needs only the controller's:
-
-            holdfast init shop --kubernetes --images registry.example.com/holdfast:1 --active east=10.1.0.8,10.1.0.9 \
-            --standby west=10.2.0.8,10.2.0.9 --witness witness=10.3.0.9 --cnpg east=shop-east --cnpg west=shop-west
-
-            With --repository and no cluster name, it backs up only this server. It finds the database, writes a \
-            standalone plan into the current directory, takes the first backup, tests its restore, and installs the \
-            timer. PostgreSQL gets point-in-time recovery with pgBackRest where that is possible, and dumps otherwise.
-
-            In this mode, you can pass a data directory to --postgres. Use --files to back up a directory as well, and \
-            --job to name a systemd unit that must be stopped during a restore:
-
-            holdfast init --repository s3:s3.amazonaws.com/acme-backups/shop --files /srv/uploads --job shop
-
-            Beside a Compose file, or with --compose, it backs up the whole application (databases, volumes, files and \
-            images), unless you pass --files or a database option. It takes the first backup and installs the timer. \
-            No backup stops a service. Name a page that shows your data, so that drills can verify it:
-
-            holdfast init --repository s3:s3.amazonaws.com/acme-backups/blog --web http://127.0.0.1:8080/ --contains Welcome
-
-            With --all, it does so for every Compose project of this host.
-            """
+        abstract: "Sets up the backups of this server, or a cluster that fails over between regions.",
+        discussion: InitJob.discussion
     )
 
     @OptionGroup var answers: InitOptions
@@ -86,6 +29,11 @@ struct InitCommand: RunnableCommand {
     @OptionGroup var output: OutputOptions
 
     func run(in environment: CommandEnvironment) async throws(CommandFailure) {
+        if let repository = try await BackupProposal(command: self, environment: environment).repository() {
+            var accepted: InitCommand = self
+            accepted.backups.repository = [repository]
+            return try await accepted.run(in: environment)
+        }
         try validateComposeOptions()
         if let repository = backups.repository.first, answers.cluster == nil {
             if docker.all {
@@ -104,7 +52,7 @@ struct InitCommand: RunnableCommand {
         guard stateDir == nil else {
             throw CommandFailure(.usage, "--state-dir needs --from: name the standalone plan")
         }
-        if answers.cluster == nil, ComposeOptions.isBesideFile {
+        if answers.cluster == nil, ComposeOptions.isBesideFile, !environment.terminal.isInteractive {
             let hint: String = "to back up the Compose application here instead: holdfast init --repository LOCATION"
             environment.complain("note", "this sets up a cluster; \(hint)", .accent)
         }

@@ -70,10 +70,14 @@ struct CommandsFile {
     /// The file with the URL that the schedule requests while all is well.
     var heartbeatFile: String? { contents.shared.heartbeat?.urlFile.path }
 
+    func resources(in region: RegionID) -> ConfiguredResources {
+        contents.own.shared.overridden(by: contents.shared.regions?[region]?.shared)
+    }
+
     /// What the region's agent can do. This also writes the file from which its built-in steps read their settings.
     func capabilities(in region: RegionID) throws(PortError) -> AgentCapabilities {
         let own: Sections? = contents.shared.regions?[region]
-        let resources: ConfiguredResources = contents.own.shared.overridden(by: own?.shared)
+        let resources: ConfiguredResources = resources(in: region)
         var configuration = AgentConfiguration(resources, stateDirectory: paths.agent(of: region))
         try DurableFile.createDirectory(paths.agent(of: region))
         try write(files, to: StandaloneFiles.path(beside: paths.agentFile(of: region)))

@@ -108,22 +108,22 @@ struct LocalMachine: StandaloneHost {
         if !all.isEmpty { try? await Task.sleep(for: min(rest, .seconds(2))) }
     }
 
-    func backups(of plan: Plan, _ paths: StandalonePaths, in region: RegionID, takingOver: Bool) throws(CommandFailure)
-        -> [PendingBackup]
+    func backups(of plan: Plan, _ paths: StandalonePaths, in region: RegionID) throws(CommandFailure)
+        -> [LocalBackupSet]
     {
-        let all: [ScheduledBackup]
-        do throws(PortError) { all = try CommandsFile(paths, of: plan).capabilities(in: region).scheduledBackups } catch
-        {
-            throw CommandFailure(.failed, error.message)
-        }
-        return all.map { backup in
-            PendingBackup(name: backup.schedule.name) { () async throws(CommandFailure) -> String in
-                do throws(PortError) {
-                    return try await (takingOver ? backup.takingOver : backup.atOnce).run() ?? "taken"
-                } catch {
-                    throw CommandFailure(.failed, error.message)
-                }
+        do throws(PortError) {
+            let file = try CommandsFile(paths, of: plan)
+            let taken: [ScheduledBackup] = try file.capabilities(in: region).scheduledBackups
+            return (file.resources(in: region).backups ?? [:]).sorted { $0.key < $1.key }.map { name, backup in
+                LocalBackupSet(
+                    name,
+                    backup.definition,
+                    takenBy: taken.first { $0.schedule.name == name },
+                    stateDirectory: paths.agent(of: region)
+                )
             }
+        } catch {
+            throw CommandFailure(.failed, error.message)
         }
     }
 

@@ -59,7 +59,7 @@ def a_chosen_moment_is_restored(cluster: ShopCluster) -> None:
     cluster.servers.on(cluster.home).start()
     replacing: dict[str, str] = {"https://alerts.example.com": cluster.pager_url, "--restart": "--restart --allow-local",
                                  "s3:s3.amazonaws.com/acme-backups": "/var/backups"}
-    Tutorial("backups.md", cluster.home, replacing=replacing).follow(1, 2, 3, 4)
+    Tutorial("backups.md", cluster.home, replacing=replacing).follow(1, 2, 3, 4, 5)
     wait_for("the timer's backup", lambda: "backup main: took" in cluster.home.do(f"journalctl -u {SCHEDULE}"))
     wait_for("the successful end of its run", lambda: cluster.home.state(SCHEDULE) == "inactive")
     expect(not cluster.pager.unresolved, "no one is paged")

@@ -109,9 +109,11 @@ def a_replica_takes_over_from_a_leader_without_an_agent(world: Guarded) -> None:
 
 def round_trips_lose_nothing(world: Guarded, trips: int) -> None:
     pauses: list[float] = [world.move() for _ in range(2 * trips)]
+    # Patroni 4 keeps a slot for each member on the replicas too, and advances it.
+    end: str = world.sql(world.leader(world.active), "SELECT pg_current_wal_lsn()")
+    behind: str = f"SELECT slot_name FROM pg_replication_slots WHERE restart_lsn < '{end}'"
     for host in world.servers:
-        unused: str = world.sql(host, "SELECT slot_name FROM pg_replication_slots WHERE NOT active AND restart_lsn IS NOT NULL")
-        expect(host.site is world.active or not unused, f"no slot keeps WAL on {host.label}: {unused}")
+        world.wait(f"all slots on {host.label} to advance", lambda host=host: not world.sql(host, behind))
     note(world, f"writes paused for {min(pauses):.1f} to {max(pauses):.1f} s")
 
 
@@ -156,18 +158,23 @@ def backups_follow_the_leader_and_can_be_restored(world: Guarded) -> None:
     world.holdfast("backup").must_be(DONE, "main: took")
     world.holdfast("drill").must_be(DONE)
     world.sql(world.leader(region), "DROP TABLE prices", "shop")
+    began: float = time.monotonic()
+    world.holdfast("restore --to latest --table prices").must_be(DONE, "only the table prices")
+    expect(world.sql(world.leader(region), "TABLE prices", "shop") == "7" and not world.missing(region, began), "only the table is restored")
+    world.holdfast("undo").must_be(DONE)
     world.holdfast("restore --to latest").must_be(DONE, "restores:")
     world.settle()
     for host in world.servers:
         world.wait(f"the restored table on {host.label}", lambda host=host: world.sql(host, "SELECT to_regclass('prices')", "shop"))
     # The former leader's pooler had sessions in the database that was replaced.
-    began: float = time.monotonic()
+    began = time.monotonic()
     world.switch_over(region)
     world.served(region)
     expect(not world.missing(region, began), "orders go to the restored database after an election")
     world.settle()
     world.holdfast("undo").must_be(DONE)
     expect(not world.sql(world.leader(region), "SELECT to_regclass('prices')", "shop"), "the restore is undone")
+    world.settle()
 
 
 @dataclass(frozen=True)

@@ -31,7 +31,7 @@ struct BucketFetch: Sendable {
                     let (phase, elapsed) = (
                         "fetched \(fetched.asSize) of \(total.asSize)", SystemTime().instant - start
                     )
-                    print("\(RestoreProgress(phase, done: UInt64(fetched), of: UInt64(total), after: elapsed))")
+                    print("\(PhaseProgress(phase, done: UInt64(fetched), of: UInt64(total), after: elapsed))")
                 }
                 if let piece = pieces.next() { group.addTask { try await fetch(piece) } }
             }

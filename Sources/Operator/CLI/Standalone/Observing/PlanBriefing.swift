@@ -61,7 +61,7 @@ struct PlanBriefing {
             return briefing.need == .action
                 ? "\(name) is waiting for an answer in its terminal" : "\(name) is in progress"
         }
-        let resume: String = StandaloneJob(of: execution.state.header, state.plan).command(in: session)
+        let resume: String = StandaloneJob.command(resuming: execution.state.header, state.plan, in: session)
         // A step in doubt may have taken effect, so its retry is not suggested.
         let retries: [String] = execution.halts.filter { $0.mayTryAgain && !$0.isInDoubt }.map {
             " --retry \($0.step.id)"

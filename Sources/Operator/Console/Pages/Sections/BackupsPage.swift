@@ -99,11 +99,12 @@ struct BackupsPage {
         )
         return """
             <section><h2>Recovery points of \(text: set.name) in \(text: set.region)</h2>\
+            \(maybe: RecoveryTimeline(of: set, view.times)?.html)\
             \(HTML.table(["Restorable", "From", "Until"], periods), if: !periods.isEmpty)\
             \(HTML.table(["Backup", "Time", "Any time until", "Size", "Tested"], rows))\
             \("<p>\(text: RecoveryPointText.rangeNote.asSentence).</p>", if: hasRange)\
             \("<p>\(text: set.omitted) more\(rest)</p>", if: set.omitted > 0)\
-            \(#"<p class="lead">\#(plan)</p>"#, if: view.plan == nil)</section>
+            <p class="lead">\(view.plan.map { HTML.command($0.line(["restore", $0.file, "--to", "TIME"])) } ?? plan)</p></section>
             """
     }
 }

@@ -1,7 +1,5 @@
 """The first tutorial on Debian's PostgreSQL, and then the drill of an imported plan as an ordinary user."""
 
-import re
-
 from testbed.services.postgres import DebianServer
 from testbed.suites.standalone.laptop import USER
 from testbed.support import programs
@@ -32,10 +30,7 @@ def run(laptop):
     expect(server.sql("SELECT count(*) FROM orders", "shop") == "1000", "the data is restored")
     tutorial.follow(5)
     expect(server.sql("SELECT count(*) FROM orders", "shop") == "10", "the restore is undone")
-    copy = re.findall(r"copy (shop-2-\w+)", laptop.do("holdfast executions show shop-2 --plan dr/shop.yaml"))[0]
-    [discard] = re.findall(r"`(holdfast agent backup discard .*)`", tutorial.page.read_text())
-    for result in "nothing remains", "nothing was deleted":
-        laptop.type(f"cd dr && {discard.replace('NAME', copy)}").must_be(DONE, result)
+    laptop.type("cd dr && holdfast discard --delete-kept").must_be(DONE, "nothing was deleted")
     expect(server.sql("SELECT count(*) FROM pg_database WHERE datname ~ '^shop_'") == "0", "the restored copy is gone")
 
     laptop.type("holdfast recovery-points dr/shop.yaml").must_be(DONE, "shop.dump")

@@ -1,7 +1,7 @@
 import Domain
 
-/// How far one phase of a restore is, as a line of hook output.
-package struct RestoreProgress: CustomStringConvertible {
+/// How far one phase of a backup or a restore is, as a line of hook output.
+package struct PhaseProgress: CustomStringConvertible {
     package let description: String
 
     /// `done` and `total` have the same unit. The estimate assumes a constant rate.

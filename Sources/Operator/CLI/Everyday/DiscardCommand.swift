@@ -1,0 +1,96 @@
+import ArgumentParser
+import Client
+import Domain
+
+/// `holdfast discard`.
+struct DiscardCommand: EverydayCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "discard",
+        abstract: "Deletes the copies that restores have left on this host.",
+        discussion: """
+            It never deletes a backup, or the data that is in production. What a restore or an undo has replaced stays \
+            unless you add --delete-kept. Once that is deleted, the restore and all earlier ones cannot be undone.
+            """
+    )
+
+    private struct Report: Encodable {
+        let deleted: [LocalBackupSet.Copy]
+        let remaining: [LocalBackupSet.Copy]
+        let dryRun: Bool
+    }
+
+    private typealias Placed = (region: RegionID, copy: LocalBackupSet.Copy)
+
+    @Argument(help: "The application, or a plan file; by default the only one.") var application: ApplicationID?
+    @Option(help: ArgumentHelp("Delete only this copy.", valueName: "name")) var copy: String?
+    @Flag(
+        help: "Also delete data that has been in production: the original after a restore, or the copy after an undo."
+    )
+    var deleteKept: Bool = false
+    @Flag(help: "Only show what would be deleted.") var dryRun: Bool = false
+    @Flag(help: "Do not ask before deleting data that has been in production.") var yes: Bool = false
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var output: OutputOptions
+    @OptionGroup(title: "Standalone") var standalone: StandaloneOptions
+
+    var subject: ApplicationID? { application }
+    var changesState: Bool { !dryRun }
+    var onlyReads: Bool { dryRun }
+
+    func run(in environment: CommandEnvironment) async throws(CommandFailure) {
+        throw CommandFailure(
+            .usage,
+            "in a cluster, run this on the host with the copy: holdfast-agent backup discard NAME"
+        )
+    }
+
+    func run(standalone session: StandaloneSession) async throws(CommandFailure) {
+        if !dryRun, let open = try await session.journalledState()?.openExecution {
+            throw CommandFailure(.refused, "\(open.id) is not finished, and may need its copy: see holdfast status")
+        }
+        let named: [Placed] = try copies(in: session)
+        let doomed: [Placed] = named.filter { deleteKept || !$0.copy.isKept }
+        let remaining: [LocalBackupSet.Copy] = named.map(\.copy).filter { !deleteKept && $0.isKept }
+        if let copy, !remaining.isEmpty {
+            throw CommandFailure(
+                .refused,
+                "\(copy) has data that has been in production; to delete that permanently, add --delete-kept"
+            )
+        }
+        session.print(doomed.map { StyledText("\(dryRun ? "would delete" : "to delete"): \(Self.text(of: $0.copy))") })
+        let question: String? = yes || !doomed.contains(where: \.copy.isKept) ? nil : "Delete that permanently?"
+        try await Preview(environment: session.environment, output: output, isDryRun: dryRun).confirm(question)
+        for (region, copy) in doomed where !dryRun {
+            let words: [String] = ["discard", copy.backup.rawValue, "--copy", copy.name]
+            _ = try await session.runBackupCommand(words + (deleteKept ? ["--delete-kept"] : []), in: region)
+        }
+        var lines: [StyledText] = remaining.map { StyledText("stays without --delete-kept: \(Self.text(of: $0))") }
+        if !dryRun || named.isEmpty {
+            lines.append(StyledText(doomed.isEmpty ? "nothing was deleted" : "deleted", .good))
+        }
+        try output.show(
+            Report(deleted: doomed.map(\.copy), remaining: remaining, dryRun: dryRun),
+            in: session.environment,
+            as: lines
+        )
+    }
+
+    private func copies(in session: StandaloneSession) throws(CommandFailure) -> [Placed] {
+        var all: [Placed] = []
+        for region in session.plan.regions.map(\.id) {
+            for set in try session.backups(in: region) { all += try set.copies().map { (region, $0) } }
+        }
+        guard let copy else { return all }
+        guard all.contains(where: { $0.copy.name == copy }) else {
+            throw CommandFailure(
+                .usage,
+                "--copy: there is no copy \(copy); \(copy.remedy(among: all.map(\.copy.name).unique))"
+            )
+        }
+        return all.filter { $0.copy.name == copy }
+    }
+
+    private static func text(of copy: LocalBackupSet.Copy) -> String {
+        "\(copy.isKept ? "the data kept with " : "")copy \(copy.name) of \(copy.backup)\(copy.place.map { ", at \($0)" } ?? "")"
+    }
+}
