@@ -121,8 +121,7 @@ package struct ScheduledBackup: Sendable {
         ScheduledBackup(schedule: schedule, command: atOnce.command + ["--take-over"])
     }
 
-    /// - Parameter report: receives the lines of its progress.
-    /// - Returns: its summary; `nil` on a standby.
+    /// Reports the lines of its progress, and returns its summary; `nil` on a standby.
     package func run(report: @escaping @Sendable (String) -> Void = { _ in }) async throws(PortError) -> String? {
         // Like a step, it uses the last good configuration.
         let tool = BackupTool(Command(command, environment: ["HOLDFAST_EXECUTION": "schedule"]), named: "backup take")

@@ -81,6 +81,7 @@ extension Monitoring {
             for progress in execution.state.steps where progress.attempt > 0 {
                 let action = progress.step.action
                 guard action.backupAction == .test || action.backupAction == .restore, action.backup == set.name,
+                    action.with[RestorePart.parameter] == nil,
                     case .succeeded = progress.forward.stage, let time = progress.forward.since,
                     action.text("region", in: execution.state.header.scope) == set.region.rawValue
                 else { continue }

@@ -14,6 +14,8 @@ struct PatroniConvergence {
     private let context: StepContext
     private var probe: FollowerProbe
     private var replaced: Set<String> = []
+    /// When Patroni last showed a standby cluster.
+    private var standbyAt: Instant = SystemTime().instant
     /// Whether this run has saved what only this host's data have, so that they need not stay beside a copy.
     var isOldDataSaved: Bool = false
 
@@ -24,6 +26,7 @@ struct PatroniConvergence {
     mutating func run() async throws(PortError) {
         let (context, member): (StepContext, PatroniMember) = (context, member)
         var source: ReplicationSource? = try await member.waitForSource(in: context)
+        standbyAt = SystemTime().instant
         try await context.wait(.steady) { () async throws(PortError) -> String? in
             // It is looked for again only after a failure, because a lost member delays that.
             let known: ReplicationSource = if let known = source.take() { known } else { try member.source() }
@@ -40,7 +43,16 @@ struct PatroniConvergence {
     private mutating func advance(behind source: ReplicationSource) async throws(PortError) -> String? {
         let configuration: PatroniConfiguration = try await member.api.configuration()
         try configuration.requireChangeable(by: context)
-        guard configuration.isStandbyCluster else { throw PortError(.rejected, "the cluster was promoted meanwhile") }
+        // A short loop_wait makes no server start sooner.
+        let patience: Duration = max(configuration.loopWait, .seconds(10)) * 2 + .seconds(5)
+        // Patroni answers from a cache, which may go back to an older configuration until its next cycle.
+        guard configuration.isStandbyCluster else {
+            if SystemTime().instant - standbyAt < patience {
+                return "waiting for Patroni to read its new configuration"
+            }
+            throw PortError(.rejected, "the cluster was promoted meanwhile")
+        }
+        standbyAt = SystemTime().instant
         let members: [PatroniAPI.Member] = try await member.api.members().awaited(by: member)
         let behind: [PatroniAPI.Member] = try await probe.sample(members, behind: source.place)
         if behind.isEmpty, members.leader != nil {
@@ -50,8 +62,6 @@ struct PatroniConvergence {
         for one in behind { await member.api.wake(one) }
         if files.isBeingRepaired { probe.restart(member.name) }
         if probe.isStarting(member.name) { probe.note(files.startupTitle, of: member.name) }
-        // A short loop_wait makes no server start sooner.
-        let patience: Duration = max(configuration.loopWait, .seconds(10)) * 2 + .seconds(5)
         let stuck: [PatroniAPI.Member] = behind.filter {
             let isHopeless: Bool = configuration.isCopying && !replaced.contains($0.name)
             return probe.isStuck($0.name, for: isHopeless ? .seconds(3) : patience)

@@ -27,8 +27,23 @@ struct DrillRestoreCommand: EverydayCommand {
         guard !answers.isUsed else { throw .standaloneOnly }
         let cluster: Cluster = try connection.cluster(in: environment)
         let plan: Plan = try await plan(on: cluster)
+        let drill: DrillID = try plan.restoreDrill()
+        // The schedule starts it after the first backup.
+        let running: ExecutionView? = try await cluster.ask(.executions).last {
+            $0.application == plan.application && $0.drill == drill && $0.state != .ended
+        }
+        if let running {
+            environment.complain("note", "the drill is already running as \(running.id)", .faint)
+            return try await ExecutionFollower(
+                cluster,
+                isSilent: output.output == .json,
+                isVerbose: detail.verbose,
+                in: environment
+            )
+            .report(running.id, isInProgress: true)
+        }
         let command: OperatorCommand = .drill(
-            try plan.restoreDrill(),
+            drill,
             application: plan.application,
             reason: StandaloneRun.noReason,
             accepting: nil

@@ -14,6 +14,10 @@ extension RestoreInPlaceTests {
         #expect(cluster.agents["a1"]?.hookParameters["part"].flatMap { RestorePart(rawValue: $0) } == part)
         #expect(cluster.agents["a1"]?.hookParameters["copy"] == "app-1+part")
         #expect(cluster.controller.cluster.applications["app"]?.proof(of: "restore").status == .notChecked)
+        guard case .recoveryPoints(let sets)? = cluster.ask(.recoveryPoints("app"))?.body else {
+            throw CancellationError()
+        }
+        #expect(sets.map(\.tests) == [[], []])
         #expect(cluster.ask(.undo("app-1", reason: "wrong file", dryRun: false))?.outcome == .done)
         #expect(Self.ran(cluster) == ["backup.undo.main"])
         #expect(cluster.agents["a1"]?.hookParameters["copy"] == "app-1+part")
