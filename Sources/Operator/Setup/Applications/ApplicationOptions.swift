@@ -37,7 +37,7 @@ struct ApplicationOptions: ParsableArguments {
 
     @Option(
         help: ArgumentHelp(
-            "The PostgreSQL cluster on the active region's first host, such as 15/main. Holdfast sets up its standby.",
+            "The PostgreSQL cluster, such as 15/main. In a cluster, it is on the active region's first host, and Holdfast sets up its standby.",
             valueName: "version/cluster"
         )
     )
@@ -108,7 +108,7 @@ struct ApplicationOptions: ParsableArguments {
 
     @Option(
         help: ArgumentHelp(
-            "A directory to replicate to the standby's first host; may be repeated.",
+            "A directory to back up or, in a cluster, to replicate to the standby's first host; may be repeated.",
             valueName: "directory"
         )
     )
@@ -124,7 +124,7 @@ struct ApplicationOptions: ParsableArguments {
 
     @Option(
         help: ArgumentHelp(
-            "A systemd unit that runs only on the active region's first host, such as the application or a timer; may be repeated.",
+            "A systemd unit, such as the application or a timer, that a restore stops. In a cluster, it runs only on the active region's first host. May be repeated.",
             valueName: "unit"
         )
     )
