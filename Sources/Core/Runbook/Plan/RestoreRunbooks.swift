@@ -129,7 +129,7 @@ extension ExecutionHeader {
     }
 
     /// The only file or table that it restores, or puts back.
-    package var restoredPart: RestorePart? { runbook.lazy.compactMap { $0.action.restoredPart(in: scope) }.first }
+    package var restoredPart: RestorePart? { runbook.firstNonNil { $0.action.restoredPart(in: scope) } }
 
     /// Whether it restores only a copy, a file or a table. That is no recovery of the application.
     package var isPartial: Bool { isRestoreOnly || restoredPart != nil }
