@@ -23,6 +23,8 @@ def main() -> int:
     version, start, rounds, *names = sys.argv[4:]
     known: dict[str, Callable[[Guarded], None]] = STARTS | claims.all_claims(int(rounds))
     run("mount", "-t", "tmpfs", "-o", "mode=755", "tmpfs", disks)
+    # Restored copies are kept there, under names that the next run would use again.
+    run("mount", "-t", "tmpfs", "tmpfs", "/var/tmp")
     world = Guarded(binaries, disks, Diary(logs / "diary"), version)
     world.start()
     world.prepare_hosts()
