@@ -58,6 +58,8 @@ package indirect enum OperatorCommand: Hashable, Codable, Sendable {
     case drill(DrillID, application: ApplicationID, reason: String, accepting: [FindingPattern]? = nil)
     /// Runs a scenario that moves nothing, or only shows what it would do.
     case runWithOptions(RunRequest)
+    /// Takes or expires an application's backups, or discards its restored copies.
+    case upkeep(BackupUpkeep, application: ApplicationID, reason: String)
     /// Reverses the switch to restored data that an execution has made.
     case undo(ExecutionID, reason: String, dryRun: Bool, acceptedLoss: Duration? = nil)
     /// What can be restored, in each region.
@@ -109,7 +111,8 @@ package indirect enum OperatorCommand: Hashable, Codable, Sendable {
         case .move, .runWithOptions, .undo: isQuestion ? .look : .act
         case .answer, .acknowledge, .note, .resolve, .handOver, .promise, .finishAction, .reviewPlan: .answer
         // Even the dry run of a plan has the controller open the files and addresses that it names.
-        case .applyPlan, .abort, .retry, .skip, .drill, .freeze, .unfreeze, .pause, .resume, .confirmStopped, .drain,
+        case .applyPlan, .abort, .retry, .skip, .drill, .upkeep, .freeze, .unfreeze, .pause, .resume, .confirmStopped,
+            .drain,
             .undrain, .declare, .adoptDNS, .fallBackDNS, .removePlan,
             .testChannel, .changeControllers, .addToken, .removeToken:
             .act
@@ -146,7 +149,7 @@ package indirect enum OperatorCommand: Hashable, Codable, Sendable {
         case .promise(_, _, _, let incident, let application):
             (changes: true, names: [incident.map(CommandName.incident), application.map(CommandName.application)])
         case .removeToken(let name, _): (changes: true, names: [.token(name)])
-        case .reviewPlan(let application, _), .removePlan(let application, _):
+        case .reviewPlan(let application, _), .removePlan(let application, _), .upkeep(_, let application, _):
             (changes: true, names: [.application(application)])
         case .abort(let id, _): (changes: true, names: [.execution(id)])
         case .retry(let id, let step, _, _), .skip(let id, let step, _, _):

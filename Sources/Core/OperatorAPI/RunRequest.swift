@@ -11,7 +11,7 @@ package struct RunRequest: Hashable, Codable, Sendable {
     package var overrides: [GateOverride] = []
     /// Whether it ends when the copies are restored and verified.
     package var restoreOnly: Bool = false
-    /// The only file or table to restore.
+    /// The only file, table or service to restore.
     package var part: RestorePart?
     /// The backups that have that part; `nil` if the scenario restores only one set.
     package var backup: BackupName?

@@ -73,6 +73,11 @@ package struct ComposeBackups: BackupDriver {
         return defect.map { "\(site.setting): \($0)" }
     }
 
+    package func defect(ofRestoring part: RestorePart) async -> String? {
+        guard case .table = part else { return nil }
+        return "the backups \(name) cannot restore one table; restore its database with --service"
+    }
+
     package func profileProduction() async throws(PortError) -> DataProfile? {
         guard try await LiveProject(site.definition, site.docker).containers.contains(where: \.isRunning) else {
             return nil
@@ -95,9 +100,13 @@ package struct ComposeBackups: BackupDriver {
         }
         try await copy(context).discard(isKnown: false)
         let record: ApplicationCopy.Record
+        let stored = StoredBackup(restic: restic, backup: backup)
         do throws(PortError) {
+            if request.part?.loadsWholeBackup == false {
+                return RestoredCopy(connection: try await copy(context).restoreFile(from: stored, request)?.path ?? "")
+            }
             record = try await copy(context).restore(
-                StoredBackup(restic: restic, backup: backup),
+                stored,
                 continuedBy: next.map { StoredBackup(restic: restic, backup: $0) },
                 request
             )
@@ -129,6 +138,7 @@ package struct ComposeBackups: BackupDriver {
     }
 
     package func doubts(about _: RestoredCopy, _ request: RestoreRequest, _ context: StepContext) async -> [String] {
+        guard request.part?.loadsWholeBackup != false else { return [] }
         async let isolated: Result<Void, PortError> = Result { () async throws(PortError) in
             try await IsolatedRun(copy: copy(context), record: copy(context).record()).verify(request)
         }
@@ -149,13 +159,29 @@ package struct ComposeBackups: BackupDriver {
     package func switchOver(to restored: RestoredCopy, _ context: StepContext) async throws(PortError) -> [String:
         String]
     {
+        if let outputs = try await copy(context).changeFile(.switchOver) { return outputs }
         var exchange: ApplicationSwitch = try ApplicationSwitch(to: copy(context))
-        return try await exchange.switchOver(isLenient: restored.hasAcceptedDoubts == true)
+        do throws(PortError) {
+            return try await exchange.switchOver(isLenient: restored.hasAcceptedDoubts == true)
+        } catch let failure {
+            // The switch of a part changes all or nothing.
+            guard restored.part != nil, context.interruption == nil else { throw failure }
+            let summary: String?
+            do throws(PortError) { summary = try await exchange.undo()["summary"] } catch {
+                throw PortError(.outcomeUnknown, "\(failure.message); its undo has failed too: \(error.message)")
+            }
+            throw PortError(.rejected, "\(failure.message); \(summary ?? "the service is as it was")")
+        }
     }
 
-    package func undoSwitch(to _: RestoredCopy, _ context: StepContext) async throws(PortError) -> [String: String] {
+    package func undoSwitch(to restored: RestoredCopy, _ context: StepContext) async throws(PortError) -> [String:
+        String]
+    {
+        if let outputs = try await copy(context).changeFile(.undo) { return outputs }
         var exchange: ApplicationSwitch = try ApplicationSwitch(to: copy(context))
-        return try await exchange.undo()
+        do throws(PortError) { return try await exchange.undo() } catch {
+            throw restored.part != nil && exchange.hasBegun ? PortError(.outcomeUnknown, error.message) : error
+        }
     }
 
     package func discard(_ restored: RestoredCopy?, _ context: StepContext) async throws(PortError) {

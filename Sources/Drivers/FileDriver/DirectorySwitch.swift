@@ -27,6 +27,14 @@ package struct DirectorySwitch: Sendable {
         (staging, restored, kept) = (place("restoring"), place("restored"), place("kept"))
     }
 
+    /// With a private directory anywhere on production's file system.
+    package init(production: Directory, in enclosure: Directory) {
+        (self.production, self.enclosure) = (production, enclosure)
+        (staging, restored, kept) = (
+            enclosure.appending("restoring"), enclosure.appending("restored"), enclosure.appending("kept")
+        )
+    }
+
     /// Fails if it exists: another user may have put it there.
     func createEnclosure() async throws(PortError) {
         if let enclosure { try await BackupTool.run("mkdir", "-m", "700", "--", enclosure.path) }

@@ -9,10 +9,14 @@ import Ports
 /// Exchanges one file or directory in production with its restored version, by one rename, while the application runs.
 ///
 /// The application may replace the entry at any time. So only the private copy shows how far a switch has come.
-struct EntrySwitch: Sendable {
+package struct EntrySwitch: Sendable {
     /// The copy has the entry at the same relative path as production.
-    let places: DirectorySwitch
-    let relativePath: String
+    package let places: DirectorySwitch
+    package let relativePath: String
+
+    package init(places: DirectorySwitch, relativePath: String) {
+        (self.places, self.relativePath) = (places, relativePath)
+    }
 
     private var parents: [RawName] { RawName(relativePath).segments.dropLast() }
     private var name: RawName { RawName(relativePath).segments.last ?? RawName("") }
@@ -24,10 +28,10 @@ struct EntrySwitch: Sendable {
     private var absenceMark: String { "\(places.staging)/absent" }
 
     /// What must be extracted from the backup.
-    var neededPaths: [String] { ([""] + Self.journalSuffixes).map { relativePath + $0 } }
+    package var neededPaths: [String] { ([""] + Self.journalSuffixes).map { relativePath + $0 } }
 
     /// Returns the inode of the entry in a tree that was extracted from the backup.
-    func identify(in tree: Directory, from backup: String) throws(PortError) -> UInt64 {
+    package func identify(in tree: Directory, from backup: String) throws(PortError) -> UInt64 {
         guard let inode = inode(in: tree) else {
             throw .worthless("\(backup) does not have \(live); check the path, or choose another time")
         }
@@ -36,13 +40,13 @@ struct EntrySwitch: Sendable {
     }
 
     /// Why the entry in production cannot be replaced now; `nil` if no reason is known. It blocks.
-    var defect: String? {
+    package var defect: String? {
         journalDefect(in: places.production)
             ?? writer.map { "process \($0) has \(live) open for writing; stop that first" }
     }
 
     /// Returns where the original is; `nil` if there was none.
-    func switchOver(to restored: UInt64) async throws(PortError) -> Directory? {
+    package func switchOver(to restored: UInt64) async throws(PortError) -> Directory? {
         guard !Directory(path: undoMark).exists else {
             throw PortError(.rejected, "the undo of this switch has begun; repeat it, and restore again")
         }
@@ -62,7 +66,7 @@ struct EntrySwitch: Sendable {
     }
 
     /// Returns where the restored version is, with all that was written to it.
-    func undoSwitch(to restored: UInt64) async throws(PortError) -> Directory? {
+    package func undoSwitch(to restored: UInt64) async throws(PortError) -> Directory? {
         if !Directory(path: undoMark).exists {
             if places.restored.exists || inode(in: places.kept) == restored { return kept }
             guard kept != nil || Directory(path: absenceMark).exists else {

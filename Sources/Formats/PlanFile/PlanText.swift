@@ -66,8 +66,10 @@ indirect enum Outline {
 package enum YAMLScalar {
     /// The text, in double quotes wherever a reader could take it for something else than this very text.
     package static func text(_ text: String) -> String {
-        isPlain(text) ? text : "\"" + text.unicodeScalars.map(escaped).joined() + "\""
+        isPlain(text) ? text : quoted(text)
     }
+
+    package static func quoted(_ text: String) -> String { "\"" + text.unicodeScalars.map(escaped).joined() + "\"" }
 
     private static func isPlain(_ text: String) -> Bool {
         guard let first = text.utf8.first, first.isLetter || first == UInt8(ascii: "/"),

@@ -31,6 +31,9 @@ extension Tree {
         (entries ?? []).flatMap { entry -> [String] in
             let key: String = YAMLScalar.text(entry.key)
             if entry.value.entries?.isEmpty == false { return ["\(key):"] + entry.value.lines.map { "  " + $0 } }
+            if let items = entry.value.items, items.contains(where: { $0.entries != nil }) {
+                return ["\(key):"] + items.map { "  - \($0.flow)" }
+            }
             guard let block = entry.value.literalBlock else { return ["\(key): \(entry.value.flow)"] }
             return ["\(key): |"] + block.map { "  " + $0 }
         }

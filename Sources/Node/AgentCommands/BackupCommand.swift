@@ -113,7 +113,7 @@ struct BackupRestoreCommand: AsyncParsableCommand {
         (request.target, request.notBefore, request.base) = (target, notBefore, stepParameter(BackupAction.base))
         if let text = stepParameter(RestorePart.parameter) {
             guard let part = RestorePart(rawValue: text) else {
-                throw PortError(.rejected, "HOLDFAST_PART: \(text) is neither file:PATH nor table:NAME")
+                throw PortError(.rejected, "HOLDFAST_PART: \(text) is not file:PATH, table:NAME or service:NAME")
             }
             request.part = part
         }
@@ -156,7 +156,37 @@ struct BackupDiscardCommand: AsyncParsableCommand {
     @Flag(help: "Delete data that has been in production: the original after a switch, or the copy after an undo.")
     var deleteKept: Bool = false
 
-    func run() async throws { try await options.run(.discard(deletesKeptData: deleteKept)) }
+    func run() async throws {
+        guard stepParameter(BackupAction.copy) == BackupUpkeep.everyCopy else {
+            return try await options.run(.discard(deletesKeptData: deleteKept))
+        }
+        if options.question.inspect { try await options.question.end { false } }
+        try await discardEveryCopy(
+            deletesKept: stepParameter(BackupUpkeep.Key.deletesKept) == "true",
+            isPreview: stepParameter(BackupUpkeep.Key.preview) == "true"
+        )
+    }
+
+    /// For `holdfast discard` in a cluster.
+    private func discardEveryCopy(deletesKept: Bool, isPreview: Bool) async throws {
+        let (backup, context): (BackupName, StepContext) = (options.options.backup, try options.options.load().context)
+        let only: String? = stepParameter(BackupUpkeep.Key.onlyCopy)
+        var lines: [String] = []
+        for record in try RestoreLedger(of: backup, in: context.directories).records()
+        where record.phase != .finalized && record.name == only ?? record.name {
+            let subject: String = record.leftover(of: backup)
+            guard deletesKept || !record.hasBeenInProduction else {
+                lines.append("stays without --delete-kept: \(subject)")
+                continue
+            }
+            var named: CopyOptions = options
+            named.copy = record.name
+            if !isPreview { try await named.run(.discard(deletesKeptData: deletesKept)) }
+            lines.append("\(isPreview ? "would delete" : "deleted"): \(subject)")
+        }
+        lines.forEach(context.print)
+        context.output(["summary": lines.isEmpty ? "nothing to delete" : lines.excerpt()])
+    }
 }
 
 /// The options that all backup commands share.
@@ -266,7 +296,7 @@ extension RestoreOptions {
 }
 
 /// A parameter of the runbook step that this process runs for.
-private func stepParameter(_ name: String) -> String? {
+func stepParameter(_ name: String) -> String? {
     ProcessInfo.processInfo.environment["HOLDFAST_\(name.uppercased())"]
 }
 

@@ -42,6 +42,9 @@ struct BackupTakeCommand: AsyncParsableCommand {
     }
 
     func run() async throws {
+        if stepParameter(BackupUpkeep.Key.expiresOnly) == "true" {
+            return try await options.expire(isDryRun: stepParameter(BackupUpkeep.Key.preview) == "true")
+        }
         let (driver, context, _) = try options.load()
         // Steps and the timer have just generated it.
         if context.settings["execution"] == nil {
@@ -86,17 +89,23 @@ struct BackupExpireCommand: AsyncParsableCommand {
     var dryRun: Bool = false
 
     func run() async throws {
-        let (driver, context, _) = try options.load()
         try StandaloneFiles(beside: options.config)?.requireCurrent(options.config)
-        try await unlessStopped { [dryRun, authorities = options.authorities] in
-            try await context.run {
-                try await TakeWorkflow(of: driver, context: context, authorities: authorities).expire(isDryRun: dryRun)
-            }
-        }
+        try await options.expire(isDryRun: dryRun)
     }
 }
 
 extension BackupOptions {
+    fileprivate func expire(isDryRun: Bool) async throws {
+        let (driver, context, _) = try load()
+        try await unlessStopped { [authorities] in
+            try await context.run {
+                try await TakeWorkflow(of: driver, context: context, authorities: authorities).expire(
+                    isDryRun: isDryRun
+                )
+            }
+        }
+    }
+
     /// Fingerprints of the CAs that the agent trusts; none for a standalone plan.
     fileprivate var authorities: [String] {
         let path: String? = try? AgentConfiguration.read(config) {

@@ -122,15 +122,6 @@ struct EverydayCommandTests {
         )
     }
 
-    @Test func aPlanWithoutABackupScenarioGetsOneToPaste() async throws {
-        let run = try await Bench([controller]).runAsOperator(["backup"])
-        #expect(run.code == 2 && runs.isEmpty)
-        let lines = run.error.split(separator: "\n").dropFirst().joined(separator: "\n")
-        let text = Self.source.replacing("drills:", with: lines + "\ndrills:")
-        let plan = try #require(PlanFile().parse(text: text, fileName: "printapp.yaml").plan, "\(text)")
-        #expect(plan.scenario("backup")?.runbook.map(\.action.agentStep) == [.backupTake])
-    }
-
     @Test(arguments: ["backup printapp", "backup take printapp", "restore printapp --reason x"])
     func aCommandForHoldfastsOwnDataReachesNoController(line: String) async throws {
         let run = try await Bench([controller]).runAsOperator(line.split(separator: " ").map(String.init))

@@ -63,6 +63,8 @@ struct AdminRequests: Layer {
         case .drill(let drill, let application, let reason, let accepted):
             recovery.drill(drill, of: application, reason: reason, accepting: accepted ?? [], for: request, by: name)
         case .runWithOptions(let run): recovery.run(run, for: request, by: name)
+        case .upkeep(let upkeep, let application, let reason):
+            recovery.run(upkeep, of: application, order: Attribution(by: name, reason: reason), for: request)
         case .undo(let execution, let reason, let dryRun, let loss):
             let order = Attribution(by: name, reason: reason, acceptedLoss: loss)
             recovery.undo(execution, order: order, dryRun: dryRun, for: request)

@@ -27,7 +27,7 @@ extension AdminRequests {
                 return .execution(execution.view(at: now), output: lines, nextOutput: next)
             }
         case .applyPlan, .acknowledge, .note, .resolve, .handOver, .promise, .finishAction, .reviewPlan, .abort, .retry,
-            .skip, .drill, .runWithOptions, .undo, .answer, .move, .freeze, .unfreeze, .pause, .resume,
+            .skip, .drill, .runWithOptions, .upkeep, .undo, .answer, .move, .freeze, .unfreeze, .pause, .resume,
             .confirmStopped, .drain, .undrain,
             .adoptDNS, .fallBackDNS, .declare,
             .testChannel, .removePlan,

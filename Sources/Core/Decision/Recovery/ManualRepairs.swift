@@ -90,6 +90,38 @@ extension Recovery {
         return nil
     }
 
+    /// It has a step for each set of backups that the plan names, in each region where an agent can do that.
+    mutating func run(
+        _ upkeep: BackupUpkeep,
+        of application: ApplicationID,
+        order: Attribution,
+        for request: RequestNumber
+    ) {
+        guard let state = cluster.applications[application] else {
+            return answer(request, .usage, "there is no application \(application)")
+        }
+        let active: RegionID = state.assignment.region
+        let runbook: [Step] = state.plan.runbook(
+            for: upkeep,
+            in: upkeep.isForEachRegion ? state.plan.regions.map(\.id) : [active],
+            among: monitoring.hookAgents(for: application)
+        )
+        guard !runbook.isEmpty else {
+            let problem: String =
+                upkeep.isForEachRegion ? "no agent restores" : "no agent in \(active) takes"
+            let remedy: String = "see holdfast agents, and restore/cluster-backups.md in the guide"
+            return answer(request, .usage, "\(problem) backups of \(application): \(remedy)")
+        }
+        let scenario = Scenario(
+            id: upkeep.name,
+            when: Trigger(verdicts: []),
+            mode: .approval,
+            movesRegion: false,
+            runbook: runbook
+        )
+        begin(scenario, state, preview(of: scenario, state), order: order, dryRun: false, for: request)
+    }
+
     /// Puts back the data that an execution has replaced with a restored copy.
     mutating func undo(_ id: ExecutionID, order: Attribution, dryRun: Bool, for request: RequestNumber) {
         guard let execution = cluster.executions[id]?.state,

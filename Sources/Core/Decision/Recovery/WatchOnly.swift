@@ -48,7 +48,7 @@ extension Recovery {
             case .move(let request): request.application
             case .runWithOptions(let request): request.application
             case .drill(_, let application, _, _), .adoptDNS(let application, _, _, _),
-                .fallBackDNS(let application, _, _, _):
+                .fallBackDNS(let application, _, _, _), .upkeep(_, let application, _):
                 application
             case .undo(let execution, _, _, _): cluster.executions[execution]?.state.header.application
             case _: nil

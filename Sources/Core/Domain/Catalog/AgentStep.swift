@@ -58,8 +58,8 @@ package enum AgentStep: Hashable, Sendable, CaseIterable {
     /// Whether it runs on every agent of the region that has the hook, rather than on one.
     package func isForEachAgent(_ parameters: Parameters) -> Bool {
         switch self {
-        case .hook, .service: parameters["everywhere"] == .flag(true)
-        case .database, .backup, .backupTake, .filesPromote: false
+        case .hook, .service, .backup: parameters["everywhere"] == .flag(true)
+        case .database, .backupTake, .filesPromote: false
         // Each host may have a file of its own.
         case .parameterSet: true
         }
@@ -93,11 +93,10 @@ package enum AgentStep: Hashable, Sendable, CaseIterable {
             return parameters.filter { !omitted.contains($0.key) }.mapValues { $0.scalarText ?? "" }
                 .merging(Self.numbered(ServiceAction.path, parameters[ServiceAction.paths])) { $1 }
                 .merging(Self.numbered(ServiceAction.parameter, .list(assignments.map(Parameter.text)))) { $1 }
-        case .backup:
+        case .backup, .backupTake:
             let own = parameters.filter { !["region", "backup", "queries"].contains($0.key) }
             return own.mapValues { $0.scalarText ?? "" }.merging(Self.numbered(BackupName.query, parameters["queries"]))
             { $1 }
-        case .backupTake: return [:]
         case .filesPromote: return parameters["final_pass"] == .flag(true) ? ["final_pass": "true"] : [:]
         case .parameterSet: return ["value": parameters["value"]?.scalarText ?? ""]
         }

@@ -4,6 +4,8 @@ package enum RestorePart: Hashable, Codable, Sendable, RawRepresentable, CustomS
     case file(String)
     /// A table, as `[DATABASE.][SCHEMA.]TABLE`.
     case table(String)
+    /// A service of a Compose project, with its data and its image.
+    case service(String)
 
     /// The parameter of a restore step. The controller sets it.
     package static let parameter: String = "part"
@@ -12,7 +14,8 @@ package enum RestorePart: Hashable, Codable, Sendable, RawRepresentable, CustomS
 
     package init?(rawValue: String) {
         let name = String(rawValue.unicodeScalars.drop { $0 != ":" }.dropFirst())
-        guard !name.isEmpty, let part = [Self.file(name), .table(name)].first(where: { $0.rawValue == rawValue })
+        guard !name.isEmpty,
+            let part = [Self.file(name), .table(name), .service(name)].first(where: { $0.rawValue == rawValue })
         else { return nil }
         self = part
     }
@@ -20,17 +23,21 @@ package enum RestorePart: Hashable, Codable, Sendable, RawRepresentable, CustomS
     package var rawValue: String { "\(kind):\(name)" }
     package var description: String { "the \(kind) \(name)" }
 
-    /// `file` or `table`, which is also the name of its option.
+    /// `file`, `table` or `service`, which is also the name of its option.
     package var kind: String {
         switch self {
         case .file: "file"
         case .table: "table"
+        case .service: "service"
         }
     }
 
+    /// Whether the whole backup is loaded for it, and so can be queried and compared with production.
+    package var loadsWholeBackup: Bool { if case .file = self { false } else { true } }
+
     package var name: String {
         switch self {
-        case .file(let name), .table(let name): name
+        case .file(let name), .table(let name), .service(let name): name
         }
     }
 }

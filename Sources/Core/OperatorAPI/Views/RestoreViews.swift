@@ -98,7 +98,7 @@ package struct PlannedRestoreView: Hashable, Codable, Sendable {
     package var skipped: [SkippedBackup]?
     /// Why the backup that it starts from is suspect; `nil` if it is not.
     package var doubt: String?
-    /// The only file or table that it restores, as `file:PATH` or `table:NAME`; `nil` for everything.
+    /// The only part that it restores, as `file:PATH`, `table:NAME` or `service:NAME`; `nil` for everything.
     package var part: String?
 
     package init(name: BackupName, replacesProduction: Bool) {
@@ -119,6 +119,8 @@ package struct PlannedRestoreView: Hashable, Codable, Sendable {
         let extent: String? = loss.map {
             preparation == nil ? " (\($0.roundedText) so far)" : " (about \($0.roundedText) by the switch)"
         }
-        return "\(what); \(only == nil ? "production" : "it") loses every later write\(extent ?? "")"
+        let losing: String = "\(only == nil ? "production" : "it") loses every later write\(extent ?? "")"
+        guard case .service? = only else { return "\(what); \(losing)" }
+        return "\(what); \(losing), also in the volumes that it shares, whose other users restart"
     }
 }

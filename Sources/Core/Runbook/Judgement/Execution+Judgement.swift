@@ -35,9 +35,9 @@ struct MeasuredSpan {
 }
 
 extension Execution {
-    /// What it has proven; `nil` while it is open, and for a preparation.
+    /// What it has proven; `nil` while it is open, and for a preparation or upkeep, which recover nothing.
     package var judgement: Judgement? {
-        ending == nil || state.header.preparing != nil ? nil : basis.map(state.judgement(on:))
+        ending == nil || state.header.preparing != nil || state.header.isUpkeep ? nil : basis.map(state.judgement(on:))
     }
 }
 
@@ -45,12 +45,14 @@ extension ExecutionState {
     /// The only place that decides whether an execution has passed (safety contract, 3.13).
     package func judgement(on basis: JudgementBasis) -> Judgement {
         let verification = Verification(of: self)
-        let verified: Claim = verification.claim
+        let verified: Claim = upkeepClaim ?? verification.claim
         let loss: MeasuredSpan = dataLoss(allowing: basis.objectives.rpo)
         let rto: ObjectiveFigure = figure("RTO", recoveryTime(on: basis, verification), basis.objectives.rto, verified)
         let rpo: ObjectiveFigure = figure("RPO", loss, basis.objectives.rpo, verified)
         // Without a verification, an objective can add only a miss to what is already said.
-        let objectives: [Claim] = (loss.isExpected ? [rto, rpo] : [rto]).filter { $0.objective != nil }.map(\.claim)
+        let objectives: [Claim] = (header.isUpkeep ? [] : loss.isExpected ? [rto, rpo] : [rto]).filter {
+            $0.objective != nil
+        }.map(\.claim)
             .filter { verified.isConfirmed || $0.status == .refuted }
         let doubts: [Claim] = verification.doubt.map { [$0] } ?? []
         return Judgement(
@@ -69,6 +71,15 @@ extension ExecutionState {
     }
 
     var outcome: ExecutionOutcome? { if case .ended(let outcome, _) = phase { outcome } else { nil } }
+
+    /// The verdict of a report on upkeep that has run to its end.
+    private var upkeepClaim: Claim? {
+        guard header.isUpkeep, outcome?.isComplete == true, let endedAt else { return nil }
+        let flaws: [String] = steps.compactMap(\.flaw)
+        return flaws.isEmpty
+            ? .confirmed(by: "every step succeeded; only a drill shows that a backup restores", at: endedAt)
+            : .refuted(by: flaws.joined(separator: "; "), at: endedAt)
+    }
 
     /// The verdict on a runbook that has not run to its end.
     private var incompletion: Claim? {

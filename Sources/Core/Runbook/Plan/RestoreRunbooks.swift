@@ -26,9 +26,10 @@ extension [Step] {
             step.needs = graph.upstream(of: step.id).intersection(kept).sorted()
             guard step.action.backupAction != nil else { return step }
             (step.onFailure, step.compensation, step.outputs) = (.compensate, nil, [])
-            (step.action.with[BackupAction.copy], step.action.with["queries"]) = (nil, nil)
+            step.action.with[BackupAction.copy] = nil
+            if !part.loadsWholeBackup { step.action.with["queries"] = nil }
             step.action.with[RestorePart.parameter] = .text(Template.escaping(part.rawValue))
-            if switches.contains(step.id) { step.verifies = true }
+            if restores.contains(step.id) { step.verifies = true }
             return step
         }
     }
@@ -106,7 +107,7 @@ extension Action {
         try? with[name]?.rendered(in: scope).scalarText
     }
 
-    /// The only file or table that it acts on.
+    /// The only part that it acts on.
     package func restoredPart(in scope: TemplateScope) -> RestorePart? {
         backupAction == nil ? nil : text(RestorePart.parameter, in: scope).flatMap { RestorePart(rawValue: $0) }
     }
@@ -128,11 +129,17 @@ extension ExecutionHeader {
         runbook.contains { $0.action.backupAction == .restore } && runbook.allSatisfy(\.action.sparesProduction)
     }
 
-    /// The only file or table that it restores, or puts back.
+    /// The only part that it restores, or puts back.
     package var restoredPart: RestorePart? { runbook.firstNonNil { $0.action.restoredPart(in: scope) } }
 
-    /// Whether it restores only a copy, a file or a table. That is no recovery of the application.
-    package var isPartial: Bool { isRestoreOnly || restoredPart != nil }
+    /// Whether an operator has started it only to take backups, or to delete backups or copies.
+    package var isUpkeep: Bool {
+        kind == .manual && !isMove && drill == nil && !runbook.isEmpty
+            && runbook.allSatisfy { $0.action.agentStep == .backupTake || $0.action.backupAction == .discard }
+    }
+
+    /// Whether it is upkeep, or restores only a copy or a part. That is no recovery of the application.
+    package var isPartial: Bool { isUpkeep || isRestoreOnly || restoredPart != nil }
 
     /// The name of the copy that one of its backup steps acts on.
     package func copy(of action: Action) -> Parameter {

@@ -18,6 +18,10 @@ struct ApplicationCopy: Sendable {
         /// Set when a switch begins.
         var before: Before?
         var hasReportedLinks: Bool?
+        /// The only service that a switch replaces.
+        var service: String?
+        /// The only file that a switch replaces. The copy has nothing else.
+        var file: ApplicationFile?
     }
 
     struct Before: Codable, Sendable {
@@ -51,6 +55,65 @@ struct ApplicationCopy: Sendable {
     func restore(_ backup: StoredBackup, continuedBy next: StoredBackup?, _ request: RestoreRequest)
         async throws(PortError) -> Record
     {
+        let (prepared, relocation): (Record, Relocation?) = try await prepare(for: backup, request.part)
+        let (manifest, staging): (Manifest, Staging) = (prepared.manifest, prepared.staging)
+        var record: Record = prepared
+        var continuation: CopyExtraction.Continuation?
+        if let next {
+            continuation = .init(backup: next, manifest: try await next.manifest(), end: request.selection.reaches)
+        }
+        let (images, tables): ([String: String], [String: [String: UInt64]]) = try await CopyExtraction(
+            copy: self,
+            backup: backup,
+            manifest: manifest,
+            staging: staging,
+            continuation: continuation,
+            request: request
+        ).run()
+        for (index, service) in manifest.deployment.services.enumerated() {
+            record.manifest.deployment.services[index].image = images[service.image] ?? service.image
+        }
+        record.manifest.deployment.otherImages = manifest.deployment.otherImages?.mapValues { images[$0] ?? $0 }
+        relocation?.apply(to: &record.manifest.deployment)
+        record.profile = try await manifest.profile(tables: tables) { staging.place(of: $0, in: .copy) }
+        record.inactive = staging.contents(of: .copy)
+        try await staging.sync()
+        try store(record)
+        return record
+    }
+
+    /// Extracts only that file, and returns where it is.
+    func restoreFile(from backup: StoredBackup, _ request: RestoreRequest) async throws(PortError) -> Directory? {
+        var record: Record = try await prepare(for: backup, request.part).record
+        try await CopyExtraction(
+            copy: self,
+            backup: backup,
+            manifest: record.manifest,
+            staging: record.staging,
+            continuation: nil,
+            request: request,
+            file: record.file
+        ).extractFile()
+        let staging: Staging = record.staging
+        let place: Directory? = try record.file?.adopt(from: staging, of: backup.backup.name)
+        try await staging.sync()
+        try store(record)
+        return place
+    }
+
+    /// Switches to its only file, or undoes that; `nil` if it has more than one file.
+    func changeFile(_ action: BackupAction) async throws(PortError) -> [String: String]? {
+        var record: Record = try record()
+        guard let file = record.file else { return nil }
+        record.before = Before(deployment: nil, hadFiles: true)
+        try store(record)
+        return try await file.run(action, context)
+    }
+
+    /// Stores its first record, and creates its empty staging areas.
+    private func prepare(for backup: StoredBackup, _ part: RestorePart?)
+        async throws(PortError) -> (record: Record, relocation: Relocation?)
+    {
         let (engine, manifest): (Docker.Engine, Manifest) = try await (site.docker.engine(), backup.manifest())
         guard manifest.architecture == engine.architecture else {
             throw PortError(
@@ -79,34 +142,20 @@ struct ApplicationCopy: Sendable {
             throw PortError(.rejected, "\(kept) holds data from an earlier switch; give the copy another name")
         }
         var record = Record(manifest: manifest, staging: staging)
+        switch part {
+        case .service(let name):
+            record.service = name
+            try record.staging.limit(toService: name, of: manifest.deployment)
+        case .file(let path): record.file = try ApplicationFile(path, of: manifest, in: staging)
+        case .table, nil: break
+        }
         try store(record)
         for area in staging.areas {
             try await area.remove()
             try DurableFile.createDirectory(area.path)
             try area.removeDefaultACL()
         }
-        var continuation: CopyExtraction.Continuation?
-        if let next {
-            continuation = .init(backup: next, manifest: try await next.manifest(), end: request.selection.reaches)
-        }
-        let (images, tables): ([String: String], [String: [String: UInt64]]) = try await CopyExtraction(
-            copy: self,
-            backup: backup,
-            manifest: manifest,
-            staging: staging,
-            continuation: continuation,
-            request: request
-        ).run()
-        for (index, service) in manifest.deployment.services.enumerated() {
-            record.manifest.deployment.services[index].image = images[service.image] ?? service.image
-        }
-        record.manifest.deployment.otherImages = manifest.deployment.otherImages?.mapValues { images[$0] ?? $0 }
-        relocation?.apply(to: &record.manifest.deployment)
-        record.profile = try await manifest.profile(tables: tables) { staging.place(of: $0, in: .copy) }
-        record.inactive = staging.contents(of: .copy)
-        try await staging.sync()
-        try store(record)
-        return record
+        return (record, relocation)
     }
 
     /// Removes its containers, networks and overlays. It finds them by Holdfast's own label, never by a project's name.

@@ -9,15 +9,25 @@ import Ports
 struct ApplicationSwitch: Sendable {
     private let copy: ApplicationCopy
     private var record: ApplicationCopy.Record
+    /// Whether this call has touched a container.
+    private(set) var hasBegun: Bool = false
     private var site: ComposeSite { copy.site }
     private var docker: Docker { copy.site.docker }
+
+    /// What it starts from the backup.
+    private var restored: Deployment { record.manifest.deployment.limited(to: record.service.map { [$0] }) }
+    /// The services whose containers it replaces; `nil` for all.
+    private var affected: [String]? {
+        record.service.map { ([$0] + (record.before?.deployment?.users(of: record.staging) ?? [])).unique }
+    }
 
     init(to copy: ApplicationCopy) throws(PortError) { (self.copy, record) = (copy, try copy.record()) }
 
     /// Throws why a switch would fail, or would harm another application. It changes nothing.
     func preflight() async throws(PortError) {
-        let (deployment, staging): (Deployment, Staging) = (record.manifest.deployment, record.staging)
+        let (deployment, staging): (Deployment, Staging) = (restored, record.staging)
         if let obstacle = staging.obstacle { throw PortError(.rejected, obstacle) }
+        try record.manifest.deployment.requireOwnNamespaces(of: affected ?? [])
         let replaced: [Directory] = staging.replaced.map(staging.production(of:))
         try await site.requireNoConflict(with: deployment, replacing: replaced, except: staging.preserved)
         for mount in deployment.services.flatMap(\.mounts) where record.manifest.store(of: mount)?.omission == nil {
@@ -61,21 +71,35 @@ struct ApplicationSwitch: Sendable {
 
     /// If `isLenient`, an application that does not work causes only a warning.
     mutating func switchOver(isLenient: Bool) async throws(PortError) -> [String: String] {
-        let (deployment, staging): (Deployment, Staging) = (record.manifest.deployment, record.staging)
+        let (deployment, staging): (Deployment, Staging) = (restored, record.staging)
         if record.before == nil {
             try await copy.tearDown()
             try await preflight()
             try requireInactiveData()
             record.before = try await current()
+            do throws(PortError) { try record.before?.deployment?.requireOwnNamespaces(of: affected ?? []) } catch {
+                record.before = nil
+                throw error
+            }
             try copy.store(record)
         }
         try await createVolumes(of: deployment)
         try await activate(.copy)
-        if record.before?.hadFiles == false || record.before?.deployment == nil { try await staging.completeProject() }
+        if record.service == nil, record.before?.hadFiles == false || record.before?.deployment == nil {
+            try await staging.completeProject()
+        }
         for mount in deployment.services.flatMap(\.mounts) where record.manifest.store(of: mount)?.omission == nil {
             guard let link = mount.link, !link.exists else { continue }
             try link.parent.createAll(like: Directory(path: "/"))
             try await BackupTool.run("ln", "--symbolic", "--no-target-directory", "--", mount.source.path, link.path)
+        }
+        if let service = record.service {
+            // A page may also depend on the services that stay as they are.
+            _ = try await start(deployment, place: staging.production(of:))
+            let others: [String]? = affected?.filter { $0 != service }
+            if let users = record.before?.deployment?.limited(to: others) { _ = try await start(users) { $0 } }
+            await warnOfNewerImages(than: deployment)
+            return outputs(keeping: .original)
         }
         // The next backup may find no container, or a check that no longer leads anywhere.
         try? site.lastManifest(in: copy.context.directories).write(record.manifest)
@@ -83,7 +107,7 @@ struct ApplicationSwitch: Sendable {
         var summary: String?
         do throws(PortError) {
             let dispensable: [String] = record.manifest.dispensableServices(besides: pages)
-            _ = try await start(deployment, dispensable: dispensable, place: staging.production(of:)).request(pages)
+            _ = try await start(deployment, dispensable: dispensable, place: staging.production(of:))?.request(pages)
             await warnOfNewerImages(than: deployment)
         } catch {
             guard isLenient, copy.context.interruption == nil else { throw error }
@@ -106,13 +130,14 @@ struct ApplicationSwitch: Sendable {
     /// The original may be what was broken, so the undo is complete even if that does not start.
     mutating func undo() async throws(PortError) -> [String: String] {
         guard let before = record.before else { return outputs(keeping: .copy) }
-        if let deployment = before.deployment {
+        let original: Deployment? = before.deployment?.limited(to: affected)
+        if let deployment = original {
             try await requireRemains(of: deployment)
             try reportCreatedLinks(to: deployment)
             try await createVolumes(of: deployment)
         }
         try await activate(.original)
-        guard let deployment = before.deployment else {
+        guard let deployment = original else {
             return outputs(
                 keeping: .copy,
                 "the original data is back; as before the switch, the project has no containers"
@@ -148,8 +173,8 @@ struct ApplicationSwitch: Sendable {
         let (live, restored): (LiveProject, Deployment) = (try await live(), record.manifest.deployment)
         let hadFiles: Bool = restored.files.allSatisfy { Directory(path: $0).exists }
         guard !live.containers.isEmpty else { return ApplicationCopy.Before(deployment: nil, hadFiles: hadFiles) }
-        for container in live.containers where container.isRunning && restored.service(named: container.service) == nil
-        {
+        for container in live.containers
+        where record.service == nil && container.isRunning && restored.service(named: container.service) == nil {
             copy.context.print(
                 "warning: \(container.name) is not in the backup, so it is removed; an undo recreates it"
             )
@@ -208,6 +233,7 @@ struct ApplicationSwitch: Sendable {
 
     private mutating func activate(_ tree: Staging.Tree) async throws(PortError) {
         if record.active != tree { try requireInactiveData() }
+        hasBegun = true
         try await removeContainers()
         let context: StepContext = copy.context
         try await context.mutate { () async throws(PortError) in
@@ -222,9 +248,9 @@ struct ApplicationSwitch: Sendable {
 
     /// Their volumes stay. The end of their logs is saved, and their own file systems are kept as images.
     private func removeContainers() async throws(PortError) {
-        let containers: [Container] = try await live().containers
+        let containers: [Container] = try await live().containers.filter { affected?.contains($0.service) != false }
         guard !containers.isEmpty else { return }
-        copy.context.print("stopping the application")
+        copy.context.print("stopping \(affected?.joined(separator: ", ") ?? "the application")")
         try await ServiceFreeze(site, in: copy.context.directories).thaw()
         try await docker.stop(containers)
         for container in containers {
@@ -277,12 +303,19 @@ struct ApplicationSwitch: Sendable {
         }
     }
 
+    /// `nil` if it has no services.
     private func start(_ deployment: Deployment, dispensable: [String] = [], place: (Directory) -> Directory)
         async throws(PortError)
-        -> GeneratedProject
+        -> GeneratedProject?
     {
-        copy.context.print("starting the application")
+        var deployment: Deployment = deployment
+        let subject: String = deployment.services.map(\.name).joined(separator: ", ")
+        guard !subject.isEmpty else { return nil }
+        copy.context.print("starting \(record.service == nil ? "the application" : subject)")
         try await createExternalNetworks(of: deployment)
+        if record.service != nil {
+            deployment.adopt(networks: try await docker.lines(["network", "ls", "--format={{.Name}}"]))
+        }
         // Other projects may use a tag, so one that exists is not moved.
         var names: [String: String] = [:]
         for service in deployment.services {

@@ -19,6 +19,8 @@ struct CopyExtraction: Sendable {
     let staging: Staging
     let continuation: Continuation?
     let request: RestoreRequest
+    /// The only file to extract.
+    var file: ApplicationFile?
     private var docker: Docker { copy.site.docker }
     private var scratch: Directory { staging.areas[0].appending("spool") }
 
@@ -84,6 +86,11 @@ struct CopyExtraction: Sendable {
         return (images, results.mapValues(\.counts))
     }
 
+    func extractFile() async throws(PortError) {
+        _ = try await extract(backup, manifest, into: .copy, spool: scratch)
+        try await scratch.remove()
+    }
+
     /// Two at a time, because each load waits for restic's start and for the engine.
     private func loadImages() async throws(PortError) -> [String: String] {
         let half: Int = manifest.images.count / 2
@@ -129,12 +136,13 @@ struct CopyExtraction: Sendable {
             try await backup.extractSpool(of: manifest, into: spool)
         }
         for area in staging.areas {
-            let own: [Directory] = staging.roots.filter { $0.area == area }.map(\.source)
+            let own: [Directory] = (file.map { [$0.root] } ?? staging.roots).filter { $0.area == area }.map(\.source)
+            if own.isEmpty { continue }
             let (space, tree): (FreeSpace, Directory) = (FreeSpace(path: area.path), area.appending(kind.rawValue))
             let cache: Directory = area.appending("cache-\(kind)")
             for snapshot in manifest.snapshots {
-                let paths: [Directory] = snapshot.paths.filter(own.contains)
-                guard !paths.isEmpty else { continue }
+                guard snapshot.paths.contains(where: own.contains) else { continue }
+                let paths: [Directory] = file?.neededPaths ?? snapshot.paths.filter(own.contains)
                 try space.require(paths == snapshot.paths ? Int64(clamping: snapshot.bytes) : 0)
                 try await space.bound { () async throws(PortError) in
                     try await backup.extract(paths, of: snapshot, into: tree, cache: cache)

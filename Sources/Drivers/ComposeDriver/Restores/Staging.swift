@@ -33,7 +33,7 @@ struct Staging: Codable, Sendable {
 
     private(set) var roots: [Root]
     /// What a switch replaces, by its path in the backup.
-    let replaced: [Directory]
+    private(set) var replaced: [Directory]
     /// What stays in production, even below a replaced path.
     private(set) var preserved: [Directory] = []
     /// Shells and Holdfast's own files are there, so only its entries move.
@@ -73,6 +73,13 @@ struct Staging: Codable, Sendable {
         replaced = (stores + roots.map(\.source).filter { $0.isWithin(stores) }).unique.filter { !$0.isWithin(paths) }
         project = manifest.deployment.directory
         preserved = (manifest.omitted + paths).map(production(of:)) + areas.map(\.parent)
+    }
+
+    /// Makes a switch replace only these paths of the backup, without those others below them.
+    mutating func limit(to paths: [Directory], except others: [Directory]) {
+        let own: [Directory] = paths.filter { $0.isWithin(replaced) }.outermost
+        replaced = (own + replaced.filter { $0.isWithin(own) }).unique.filter { !$0.isWithin(others) }
+        preserved += others.map(production(of:))
     }
 
     var areas: [Directory] { roots.map(\.area).unique }

@@ -49,7 +49,9 @@ struct GeneratedProject: Sendable {
             }
             var (starts, since): ([String], Instant) = ([], SystemTime().instant)
             try await copy.context.wait(.container, within: limit) { () async throws(PortError) -> String? in
-                let all: [Container] = try await containers().filter { !dispensable.contains($0.service) }
+                let all: [Container] = try await containers().filter {
+                    !dispensable.contains($0.service) && services.map(\.name).contains($0.service)
+                }
                 if starts != all.map(\.startedAt) { (starts, since) = (all.map(\.startedAt), SystemTime().instant) }
                 for service in needed {
                     if let pending = try await pending(service, among: all, needsHealth: isLast) { return pending }

@@ -20,7 +20,7 @@ package struct RestoreOptions: Hashable, Sendable {
     package var accepted: [FindingPattern] = []
     /// Whether the plan switches to such a copy. If so, an obstacle to a switch refuses the restore.
     package var precedesSwitch: Bool = false
-    /// The only file or table to restore.
+    /// The only part to restore.
     package var part: RestorePart?
 
     /// Copies with another one are not interchangeable.
@@ -150,8 +150,8 @@ struct CopyPreparation: Sendable {
     /// - Returns: the result, for the step's output.
     /// - Throws: ``PortError/Code/rejected`` if the copy is suspect.
     func compare(_ copy: RestoredCopy, _ request: RestoreRequest) async throws(PortError) -> String {
-        // A part says nothing about the backup as a whole, so it cannot explain a small one.
-        guard request.part == nil else {
+        // One file says nothing about the backup as a whole, so it cannot explain a small one.
+        guard request.part?.loadsWholeBackup != false else {
             guard let shrinkage = request.shrinkage else { return Self.uncompared }
             guard options.acceptsSuspect else {
                 throw PortError(.rejected, "\(request.backup.name) is suspect: \(shrinkage)")

@@ -62,6 +62,11 @@ package struct RestoreRecord: Hashable, Codable, Sendable {
         (phase == .verified ? copy?.connection : outputs["kept"]).flatMap { $0.isEmpty ? nil : $0 }
     }
 
+    /// What a discard would delete.
+    package func leftover(of backup: BackupName) -> String {
+        "\(hasBeenInProduction ? "the data kept with " : "")copy \(name) of \(backup)\(place.map { ", at \($0)" } ?? "")"
+    }
+
     /// The problem and its remedy, if its switch or undo has begun but not ended.
     func incompleteSwitch(of backup: BackupName) -> String? {
         guard phase == .switching || phase == .undoing else { return nil }

@@ -66,7 +66,7 @@ package struct RestoreRequest: Hashable, Sendable {
     package var precedesSwitch: Bool = false
     /// The oldest recovery point that the loss gate has passed.
     package var notBefore: Timestamp?
-    /// The only file or table to restore.
+    /// The only part to restore.
     package var part: RestorePart?
     /// Whether `latest` was requested, even if a retry has pinned the ``target`` to a time.
     package let acceptsNewer: Bool
@@ -112,7 +112,7 @@ package struct RestoredCopy: Hashable, Codable, Sendable {
     package var findings: [RecoveryFinding]?
     /// Whether an operator has overridden the driver's doubts about it.
     package var hasAcceptedDoubts: Bool?
-    /// The only file or table that it has. Its switch and its undo then change all or nothing, and throw
+    /// The only part that it replaces. Its switch and its undo then change all or nothing, and throw
     /// ``PortError/Code/rejected`` only if production is as it was.
     package var part: RestorePart?
 

@@ -43,7 +43,8 @@ extension PostgresBackups: Restorer {
             let (restored, content): (RestoredCopy, CopyDirectory.Content) = try await restore(
                 table: part.name,
                 from: input,
-                into: copy
+                into: copy,
+                verifiedBy: request.queries
             )
             if case .time(let time) = request.target, let end = content.exhaustedAt, let control {
                 try await server?.requireNoCommit(after: end, upTo: time, control)
@@ -213,7 +214,7 @@ extension PostgresBackups: Restorer {
     }
 
     /// A copy without a profile is reported as not compared.
-    private func storeProfile(of copy: CopyDirectory, isCluster: Bool) async {
+    func storeProfile(of copy: CopyDirectory, isCluster: Bool) async {
         do throws(PortError) {
             let databases: [String] = try await copy.session.restoredDatabases()
             var profile: DataProfile = try await DatabaseProfile(session: copy.session).take(
@@ -228,7 +229,7 @@ extension PostgresBackups: Restorer {
     }
 
     package func profile(of copy: RestoredCopy, _ context: StepContext) async throws(PortError) -> DataProfile? {
-        guard copy.details[Detail.token] != nil else { return nil }
+        guard copy.details[Detail.token] != nil || copy.part != nil else { return nil }
         return try directory(beside: context.isTest ? nil : try server(context), context).profile
     }
 

@@ -14,11 +14,14 @@ extension PostgresBackups {
     func restore(
         table name: String,
         from input: RestoreInput,
-        into copy: CopyDirectory
+        into copy: CopyDirectory,
+        verifiedBy queries: [String]
     ) async throws(PortError) -> (RestoredCopy, CopyDirectory.Content) {
         let exported: Mutex<TableSwitch?> = Mutex(nil)
         return try await copy.create(needing: input.space) { () async throws(PortError) in
-            let content: CopyDirectory.Content = try await input.load(into: copy) { _ async throws(PortError) in
+            let content: CopyDirectory.Content = try await input.load(into: copy) { database async throws(PortError) in
+                try await copy.verify(database, by: queries)
+                if let dump = input.backup.dump { await storeProfile(of: copy, isCluster: dump.format == .cluster) }
                 let table = try await TableSwitch(exporting: name, from: copy, isDump: input.backup.dump != nil)
                 exported.withLock { $0 = table }
             }

@@ -1,12 +1,13 @@
 import ArgumentParser
 import Client
 import Domain
+import OperatorAPI
 
 /// `holdfast discard`.
 struct DiscardCommand: EverydayCommand {
     static let configuration = CommandConfiguration(
         commandName: "discard",
-        abstract: "Deletes the copies that restores have left on this host.",
+        abstract: "Deletes the copies that restores have left.",
         discussion: """
             It never deletes a backup, or the data that is in production. What a restore or an undo has replaced stays \
             unless you add --delete-kept. Once that is deleted, the restore and all earlier ones cannot be undone.
@@ -38,10 +39,16 @@ struct DiscardCommand: EverydayCommand {
     var onlyReads: Bool { dryRun }
 
     func run(in environment: CommandEnvironment) async throws(CommandFailure) {
-        throw CommandFailure(
-            .usage,
-            "in a cluster, run this on the host with the copy: holdfast-agent backup discard NAME"
-        )
+        let cluster: Cluster = try connection.cluster(in: environment)
+        func discard(isPreview: Bool) async throws(CommandFailure) -> ExecutionView {
+            let upkeep: BackupUpkeep = .discard(copy: copy, deletesKept: deleteKept, isPreview: isPreview)
+            return try await perform(upkeep, on: cluster, in: environment)
+        }
+        if deleteKept, !yes, !dryRun, environment.terminal.isInteractive {
+            _ = try await discard(isPreview: true)
+            try await Preview(environment: environment, output: output, isDryRun: false).confirm(Self.question)
+        }
+        try output.show(try await discard(isPreview: dryRun), in: environment, as: [])
     }
 
     func run(standalone session: StandaloneSession) async throws(CommandFailure) {
@@ -57,14 +64,14 @@ struct DiscardCommand: EverydayCommand {
                 "\(copy) has data that has been in production; to delete that permanently, add --delete-kept"
             )
         }
-        session.print(doomed.map { StyledText("\(dryRun ? "would delete" : "to delete"): \(Self.text(of: $0.copy))") })
-        let question: String? = yes || !doomed.contains(where: \.copy.isKept) ? nil : "Delete that permanently?"
+        session.print(doomed.map { StyledText("\(dryRun ? "would delete" : "to delete"): \($0.copy.summary)") })
+        let question: String? = yes || !doomed.contains(where: \.copy.isKept) ? nil : Self.question
         try await Preview(environment: session.environment, output: output, isDryRun: dryRun).confirm(question)
         for (region, copy) in doomed where !dryRun {
             let words: [String] = ["discard", copy.backup.rawValue, "--copy", copy.name]
             _ = try await session.runBackupCommand(words + (deleteKept ? ["--delete-kept"] : []), in: region)
         }
-        var lines: [StyledText] = remaining.map { StyledText("stays without --delete-kept: \(Self.text(of: $0))") }
+        var lines: [StyledText] = remaining.map { StyledText("stays without --delete-kept: \($0.summary)") }
         if !dryRun || named.isEmpty {
             lines.append(StyledText(doomed.isEmpty ? "nothing was deleted" : "deleted", .good))
         }
@@ -90,7 +97,5 @@ struct DiscardCommand: EverydayCommand {
         return all.filter { $0.copy.name == copy }
     }
 
-    private static func text(of copy: LocalBackupSet.Copy) -> String {
-        "\(copy.isKept ? "the data kept with " : "")copy \(copy.name) of \(copy.backup)\(copy.place.map { ", at \($0)" } ?? "")"
-    }
+    private static let question: String = "Delete that permanently?"
 }

@@ -1,6 +1,7 @@
 import ArgumentParser
 import Client
 import Domain
+import OperatorAPI
 
 /// `holdfast expire`.
 struct ExpireCommand: EverydayCommand {
@@ -26,9 +27,11 @@ struct ExpireCommand: EverydayCommand {
     var access: JournalAccess { .copy }
 
     func run(in environment: CommandEnvironment) async throws(CommandFailure) {
-        throw CommandFailure(
-            .usage,
-            "in a cluster, run this on the host that takes the backups: holdfast-agent backup expire NAME"
+        let cluster: Cluster = try connection.cluster(in: environment)
+        try output.show(
+            try await perform(.expire(isPreview: dryRun), on: cluster, in: environment),
+            in: environment,
+            as: []
         )
     }
 

@@ -14,7 +14,7 @@ struct RestoreCommand: EverydayCommand {
             It first shows what it would replace and lose, and asks on a terminal. The backup is restored beside \
             production and verified before anything is replaced. holdfast undo puts the previous data back.
 
-            With --file or --table, it replaces only that, and the application keeps running.
+            With --file, --table or --service, it replaces only that, and the rest keeps running.
 
             holdfast recovery-points lists the times that can be restored. After an interruption, repeat the command.
             """
@@ -31,8 +31,10 @@ struct RestoreCommand: EverydayCommand {
     @Option(help: ArgumentHelp("Restore only this file or directory.", valueName: "path")) var file: String?
     @Option(help: ArgumentHelp("Restore only this table of PostgreSQL.", valueName: "[database.][schema.]table"))
     var table: String?
+    @Option(help: ArgumentHelp("Restore only this Compose service, with its volumes and image.", valueName: "name"))
+    var service: String?
     @Option(
-        help: ArgumentHelp("With --file or --table: the backups that have it, if several could.", valueName: "name")
+        help: ArgumentHelp("The backups that have that file, table or service, if several could.", valueName: "name")
     )
     var from: String?
     @Flag(help: "Restore and verify a copy, print how to connect to it, and leave production as it is.")
@@ -53,14 +55,17 @@ struct RestoreCommand: EverydayCommand {
     var changesState: Bool { !replacement.dryRun }
     var preemptsDrills: Bool { !replacement.dryRun }
 
-    private var part: RestorePart? { file.map { .file($0.asAbsolutePath) } ?? table.map { .table($0) } }
+    private var part: RestorePart? {
+        file.map { .file($0.asAbsolutePath) } ?? table.map { .table($0) } ?? service.map { .service($0) }
+    }
 
     func validate() throws {
-        if file != nil, table != nil { throw ValidationError("restore --file and --table one after the other") }
-        if file ?? table == "" {
-            throw ValidationError("--file or --table is empty; check for an unset shell variable")
+        let names: [String] = [file, table, service].compactMap(\.self)
+        if names.count > 1 { throw ValidationError("restore --file, --table and --service one after the other") }
+        if names == [""] {
+            throw ValidationError("--file, --table or --service is empty; check for an unset shell variable")
         }
-        if from != nil, part == nil { throw ValidationError("--from needs --file or --table") }
+        if from != nil, part == nil { throw ValidationError("--from needs --file, --table or --service") }
     }
 
     func run(in environment: CommandEnvironment) async throws(CommandFailure) {
@@ -106,7 +111,12 @@ struct RestoreCommand: EverydayCommand {
         let sets: [LocalBackupSet] = try session.backups(in: region).filter { $0.mayHave(part) }
         guard !sets.isEmpty else {
             let remedy: String = "to take it from a restored copy, use --restore-only without --\(part.kind)"
-            let kind: String = file == nil ? "of PostgreSQL" : "of a directory with that path"
+            let kind: String =
+                switch part {
+                case .file: "of a directory with that path"
+                case .table: "of PostgreSQL on this host"
+                case .service: "of a Compose project"
+                }
             throw CommandFailure(
                 .usage,
                 "\(part) cannot be restored alone, because \(session.plan.application) has no backups \(kind); \(remedy)"

@@ -10,9 +10,10 @@ package struct LocalBackupSet: Sendable {
         package let isKept: Bool
         /// `nil` if that is unknown.
         package let place: String?
+        package let summary: String
 
-        package init(_ name: String, of backup: BackupName, isKept: Bool, place: String?) {
-            (self.backup, self.name, self.isKept, self.place) = (backup, name, isKept, place)
+        package init(_ name: String, of backup: BackupName, isKept: Bool, place: String?, summary: String) {
+            (self.backup, self.name, self.isKept, self.place, self.summary) = (backup, name, isKept, place, summary)
         }
     }
 

@@ -51,9 +51,11 @@ package struct ExecutionReport: Sendable {
     package var html: String { ReportPage(report: self).html }
     package var markdown: String { document.markdown }
 
-    var kind: String { header.kind == .drill || header.drill != nil ? "Drill" : "Recovery" }
+    var kind: String {
+        header.kind == .drill || header.drill != nil ? "Drill" : header.isUpkeep ? "Backup" : "Recovery"
+    }
     var title: String { "\(kind) report \(execution.id), \((execution.startedAt ?? date).day)" }
-    var figures: [(name: String, figure: ObjectiveFigure)] { [("RTO", rto), ("RPO", rpo)] }
+    var figures: [(name: String, figure: ObjectiveFigure)] { header.isUpkeep ? [] : [("RTO", rto), ("RPO", rpo)] }
     var steps: [(step: Step, view: StepView)] { zip(header.runbook, execution.steps).map { ($0, $1) } }
 
     var verdict: StyledText {
@@ -100,7 +102,7 @@ extension ExecutionReport {
         }
         let factList: [Document.Prose] = facts.map { [.text("\($0.name): \($0.value)")] }
         let chapters: [[Document.Block]] = [
-            [.paragraph([.text("Result: \(result). \(verdicts)")])], measurements,
+            [.paragraph([.text("Result: \(result). \(verdicts)")])], header.isUpkeep ? [] : measurements,
             Self.chapter("What was verified", ["Check", "Step", "Result", "Evidence"], checkRows),
             [.heading(2, "Execution"), .list(factList)], stepTable, trendTable, decisions, printed,
         ]

@@ -50,7 +50,7 @@ extension ExecutionReport {
             step.action.backupAction != nil && view.outputs["application"] != nil
         }
         if !header.runbook.contains(where: { verifying.contains($0.id) && $0.action.backupAction == nil }),
-            !(isSpared && wasStarted)
+            !(isSpared && wasStarted), !header.isUpkeep
         {
             // A step that has failed may have started it.
             let hasFailed: Bool = steps.contains { $0.1.state == .failed }

@@ -28,10 +28,7 @@ struct ReportPage {
             <h1>\(execution.application.rawValue): \(scenario)</h1>
             <small>\(execution.id.rawValue) · \(execution.occasion) · \(start)</small>
             \(verdict(checks))
-            <div class="figures">
-            \(card("Recovery time (RTO)", report.rto))
-            \(card("Data loss (RPO)", report.rpo))
-            </div>
+            \(figures)
             \([verified(checks), timeline, trend, decisions, facts, printed])
             </main>
             </html>
@@ -41,6 +38,16 @@ struct ReportPage {
     }
 
     // MARK: Verdict and objectives
+
+    private var figures: HTML {
+        guard !report.figures.isEmpty else { return "" }
+        return """
+            <div class="figures">
+            \(card("Recovery time (RTO)", report.rto))
+            \(card("Data loss (RPO)", report.rpo))
+            </div>
+            """
+    }
 
     private func verdict(_ checks: [ReportCheck]) -> HTML {
         let limits: [HTML] = [ReportCheck.Result.failed, .notVerified, .warning].compactMap { result -> HTML? in

@@ -20,7 +20,7 @@ package enum RunText {
     package static func nextSteps(
         after execution: ExecutionView,
         undo: String? = nil,
-        discard: String = "on the agent's host, holdfast-agent backup discard NAME"
+        discard: String = "holdfast discard"
     )
         -> [StyledText]
     {

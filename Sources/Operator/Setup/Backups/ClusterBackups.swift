@@ -210,7 +210,6 @@ extension ClusterBackups {
             "    inputs:", #"      to: {description: "a time, a backup or latest"}"#, "    runbook:",
         ]
         lines += restoreSteps(of: outline)
-        lines += ["  # What `holdfast backup` runs."] + BackupScenario.lines(taking: ["\(Self.name)"])
         return lines.map { "\($0)\n" }.joined()
     }
 

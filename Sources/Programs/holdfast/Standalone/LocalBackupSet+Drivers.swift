@@ -30,7 +30,7 @@ extension LocalBackupSet {
                 throw CommandFailure(.failed, error.message)
             }
             return records.filter { $0.phase != .finalized }.map {
-                Copy($0.name, of: name, isKept: $0.hasBeenInProduction, place: $0.place)
+                Copy($0.name, of: name, isKept: $0.hasBeenInProduction, place: $0.place, summary: $0.leftover(of: name))
             }
         }
     }
