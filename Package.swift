@@ -547,7 +547,7 @@ let unitSuites: [Target] = [
     suite("Operator/HTTPAPITests", ["HTTPAPI", "OperatorFixtures"], exclude: ["Golden"]),
     suite("Operator/PlanImportTests", ["PlanImport", "TestSupport"]),
     suite("Operator/ReportsTests", ["Reports", "OperatorFixtures"], exclude: ["Golden"]),
-    suite("Operator/SetupTests", ["Setup", "OperatorFixtures"]),
+    suite("Operator/SetupTests", ["Setup", "OperatorFixtures"], exclude: ["Bundles"]),
     suite("Testing/InMemoryPortsTests", ["InMemoryPorts", "StoreFixtures"]),
     suite("Testing/SimulationTests", ["Simulation", "TestSupport"], exclude: ["Scenarios", "fingerprints.txt"]),
 ]

@@ -166,11 +166,15 @@ package struct ComposeBackups: BackupDriver {
         } catch let failure {
             // The switch of a part changes all or nothing.
             guard restored.part != nil, context.interruption == nil else { throw failure }
-            let summary: String?
-            do throws(PortError) { summary = try await exchange.undo()["summary"] } catch {
+            let outputs: [String: String]
+            do throws(PortError) { outputs = try await exchange.undo() } catch {
                 throw PortError(.outcomeUnknown, "\(failure.message); its undo has failed too: \(error.message)")
             }
-            throw PortError(.rejected, "\(failure.message); \(summary ?? "the service is as it was")")
+            guard exchange.hasBegun else { throw PortError(.rejected, failure.message) }
+            let result: String = outputs["summary"] ?? "the service has its previous data again"
+            throw .worthless(
+                "\(failure.message); \(result), and the restored data is kept in \(outputs["kept", default: ""])"
+            )
         }
     }
 

@@ -41,6 +41,9 @@ const char *const host_script_find_database = (const char[]){
 const char *const host_script_find_patroni = (const char[]){
 #embed "Files/find-patroni.sh" suffix(, 0)
 };
+const char *const host_script_growth = (const char[]){
+#embed "Files/growth.sh" suffix(, 0)
+};
 const char *const host_script_history = (const char[]){
 #embed "Files/history.sh" suffix(, 0)
 };
@@ -49,6 +52,9 @@ const char *const host_script_maintenance = (const char[]){
 };
 const char *const host_script_make_etcd_renewable = (const char[]){
 #embed "Files/make-etcd-renewable.sh" suffix(, 0)
+};
+const char *const host_script_mark = (const char[]){
+#embed "Files/mark.sh" suffix(, 0)
 };
 const char *const host_script_need_journal = (const char[]){
 #embed "Files/need-journal.sh" suffix(, 0)

@@ -54,7 +54,7 @@ struct HoldfastCommand: ParsableCommand {
                     JournalCommand.self, DeclareCommand.self, BreakGlassCommand.self,
                 ]
             ),
-            CommandGroup(name: "Set up", subcommands: SetupCommands.all),
+            CommandGroup(name: "Set up", subcommands: SetupCommands.all(with: AddMonitoringCommand.self)),
             CommandGroup(name: "Integrate", subcommands: [APICommand.self, TokenCommand.self, CompletionCommand.self]),
         ]
     )

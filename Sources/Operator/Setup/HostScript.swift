@@ -24,7 +24,7 @@ struct HostScript: Sendable {
     static let needRsync = HostScript(host_script_need_rsync)
     static let patroni = HostScript(host_script_server, host_script_patroni)
     static let pgBackRestPush: HostScript = HostScript(host_script_pgbackrest_push)
-    static let postgres = HostScript(host_script_server, host_script_postgres)
+    static let postgres = HostScript(host_script_server, host_script_mark, host_script_postgres)
     static let putDER = HostScript(host_script_put_der)
     static let unpack = HostScript(host_script_unpack)
 
@@ -43,16 +43,18 @@ struct HostScript: Sendable {
     static let changeAddress = HostScript(host_script_archives, host_script_change_address)
     static let findDatabase: HostScript = HostScript(host_script_find_database)
     static let findPatroni = HostScript(host_script_find_patroni)
+    static let growth: HostScript = HostScript(host_script_growth)
     static let history = HostScript(host_script_history)
     static let maintenance = HostScript(host_script_maintenance)
     static let rotateSecret = HostScript(
         host_script_check_configuration,
         host_script_archives,
+        host_script_mark,
         host_script_rotate_secret
     )
     static let uninstall = HostScript(host_script_archives, host_script_uninstall)
 
-    /// Its text as one of the commands of a ``HostBundle/Part``.
+    /// Its text as one of the commands of a bundle.
     var inlined: String { text.split(separator: "\n").joined(separator: "\n        ") }
 
     /// Its text, and a call of one of its functions.

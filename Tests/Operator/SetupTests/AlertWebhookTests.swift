@@ -13,9 +13,9 @@ struct AlertWebhookTests {
     private static let url = "https://events.example.com/integration/\(key)/enqueue"
 
     @Test func onlyAURLWithoutAKeyIsForThePlan() throws {
-        #expect(try AlertWebhook(url: Self.url).parameter == "url_file: /etc/holdfast/alerts.url")
+        #expect(AlertWebhook(url: Self.url).parameter == "url_file: /etc/holdfast/alerts.url")
         let plain = AlertWebhook(url: "https://example.com/alerts")
-        #expect(try plain.parameter == #"url: "https://example.com/alerts""# && plain.commands.isEmpty)
+        #expect(plain.parameter == #"url: "https://example.com/alerts""# && plain.files.isEmpty)
     }
 
     @Test func aURLWithAKeyGoesToTheControllersAlone() async throws {

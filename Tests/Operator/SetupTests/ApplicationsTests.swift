@@ -71,7 +71,7 @@ struct ApplicationsTests {
     }
 
     @Test func removalUndoesEvenARepeatedAdditionInTheBundles() async throws {
-        let before = try [files("hosts"), files("agents")]
+        let before = try [files("hosts"), files("hosts.d"), files("agents")]
         for _ in 1...2 {
             let added = await run(Self.wiki)
             #expect(added.code == 0, "\(added.error)")
@@ -80,7 +80,7 @@ struct ApplicationsTests {
         #expect(try Program("sh", "-n", bench.path("acme/hosts/10.2.0.5")).status == 0)
         let removed = await run("remove-application wiki")
         #expect(removed.code == 0, "\(removed.error)")
-        #expect(try [files("hosts"), files("agents")] == before)
+        #expect(try [files("hosts"), files("hosts.d"), files("agents")] == before)
     }
 
     @Test func addHostWarnsAgainstExemptingApplicationHosts() async throws {
@@ -91,7 +91,7 @@ struct ApplicationsTests {
     @Test func aLaterHostGetsTheAddedApplication() async throws {
         #expect(await run(Self.wiki).code == 0)
         #expect(await bench.run(["add-host", "us-west-2=10.2.0.7", "--dir", bench.path("acme")]).code == 0)
-        let bundle = try StoredBundle(bench.path("acme/hosts/10.2.0.7"))
+        let bundle = try bench.model(of: "10.2.0.7")
         #expect(bundle.file("agent.yaml")?.contains("wiki: {dsn_file: wiki.database.dsn}") == true)
         #expect(bundle.file("wiki.database.dsn")?.hasPrefix("host=10.2.0.5 port=5433") == true)
     }
@@ -126,7 +126,7 @@ struct ApplicationsTests {
     }
 }
 
-struct AgentDocumentTests {
+struct YAMLDocumentTests {
     @Test(arguments: [
         ("fences: {}\nid: a\n", "fences:\n  wiki: {ports: 1}\nid: a\n"),
         (
@@ -135,8 +135,8 @@ struct AgentDocumentTests {
         ),
     ])
     func editsKeepCommentsAndIndentation(before: String, after: String) throws {
-        var document = try AgentDocument(before, at: "agent.yaml")
-        try document.add(AgentEntry("fences", "wiki", " {ports: 1}"))
+        var document = try YAMLDocument(before, at: "agent.yaml")
+        try document.add(YAMLEntry("fences", "wiki", " {ports: 1}"))
         #expect(document.text == after)
         try document.remove("wiki", from: "fences")
         #expect(document.text == before)
@@ -144,7 +144,7 @@ struct AgentDocumentTests {
 
     @Test(arguments: ["fences: {shop: {ports: 2}, wiki: {ports: 1}}", "fences:\n  wiki: &a {ports: 1}\n  shop: *a"])
     func anEditThatWouldTakeAnotherFenceAlongIsRefused(text: String) throws {
-        var document = try AgentDocument(text, at: "agent.yaml")
+        var document = try YAMLDocument(text, at: "agent.yaml")
         #expect(throws: CommandFailure.self) { try document.remove("wiki", from: "fences") }
     }
 }

@@ -42,7 +42,7 @@ struct BundledCertificatesTests {
         }
         try directory.renew(HostAddress("10.3.0.5"), now: later)
         #expect(try changesHost(bundle))
-        #expect(try root.text("etc/holdfast/renewed/etcd.crt") == StoredBundle(bundle).file("etcd.crt"))
+        #expect(try root.text("etc/holdfast/renewed/etcd.crt") == directory.model(of: "10.3.0.5").file("etcd.crt"))
         #expect(try !changesHost(old))
     }
 
@@ -65,7 +65,7 @@ struct BundledCertificatesTests {
     @Test func revokingAnEtcdMemberRevokesAllItsIssuers() throws {
         var issuers: Set<CertificateSerial> = []
         for _ in 1...2 {
-            let pem = try #require(try StoredBundle(directory.bundleFile("10.3.0.5")).file("etcd-issuer.crt"))
+            let pem = try #require(try directory.model(of: "10.3.0.5").file("etcd-issuer.crt"))
             issuers.insert(try Certificate(pem: pem).serial)
             try directory.renew(HostAddress("10.3.0.5"), now: later)
         }

@@ -25,7 +25,7 @@ struct ClusterBackupsTests {
         return await InitTests().set(bench, InitTests.regions + common + options)
     }
 
-    private func bundle(_ host: String) throws -> StoredBundle { try StoredBundle(bench.path("acme/hosts/\(host)")) }
+    private func bundle(_ host: String) throws -> HostModel { try bench.model(of: host) }
 
     /// As the host's own shell writes it for that method.
     private func backups(on host: String, method: String = "dumps") throws -> BackupDefinition {
@@ -51,7 +51,7 @@ struct ClusterBackupsTests {
         let problems: [String] = Lint.findings(in: plan).filter { $0.severity != .note }.map { $0.message }
         #expect(problems == [])
         let limits: [String] = plan.scenarios.map { "\($0.id) \(plan.objectives(of: $0).rpo?.text ?? "")" }
-        #expect(limits == ["region-failure 1m", "switchover 1m", "restore-test 15m", "restore 15m", "backup 15m"])
+        #expect(limits == ["region-failure 1m", "switchover 1m", "restore-test 15m", "restore 15m"])
         let check: CheckDefinition = try #require(plan.check("backups"))
         #expect(!check.isCritical && check.measures == nil)
     }
@@ -90,13 +90,13 @@ struct ClusterBackupsTests {
     func dumpsNeedNothingOfPgBackRest(options: String, warns: Bool) async throws {
         let run = await initialize("--repository \(options)".split(separator: " ").map { String($0) })
         #expect(run.code == 0 && run.error.contains("without point-in-time recovery") == warns, "\(run.error)")
-        #expect(try !bundle("10.1.0.5").text.contains("choose_backups"))
+        #expect(try !bundle("10.1.0.5").bundle.contains("choose_backups"))
         #expect(try backups(on: "10.1.0.5").restic != nil)
     }
 
     @Test func aNewS3KeyReachesPgBackRestInBundlesAndOnHosts() async throws {
         _ = await initialize(Self.regional)
-        var stored: StoredBundle = try bundle("10.1.0.5")
+        var stored: HostModel = try bundle("10.1.0.5")
         let host = try ScriptedHost([:])
         let file: String = "etc/holdfast-pgbackrest/acme-shop.conf"
         try FileManager.default.createDirectory(
@@ -143,11 +143,11 @@ struct ClusterBackupsTests {
         var edit = try DirectoryEdit(ClusterDirectory(path: bench.path("acme")))
         try edit.remove(ApplicationFootprint(application: "shop", prefix: ""), secrets: [])
         try edit.save()
-        let stored: StoredBundle = try bundle("10.1.0.5")
-        #expect(!stored.text.contains(Self.east) && !stored.text.contains("restore-stop"))
+        let stored: HostModel = try bundle("10.1.0.5")
+        #expect(!stored.bundle.contains(Self.east) && !stored.bundle.contains("restore-stop"))
         #expect(stored.file("pgbackrest.conf") == nil && stored.file("agent.yaml")?.contains("pgbackrest") == false)
         #expect(stored.file(ClusterBackups.passwordFile) != nil)
-        #expect(try Program("sh", "-n", stored.path).status == 0)
+        #expect(try Program("sh", "-n", bench.path("acme/hosts/10.1.0.5")).status == 0)
     }
 
     @Test(arguments: [

@@ -69,35 +69,13 @@ struct HostBundleTests {
     }
 
     @Test func aLaterControllerTakesThePlaceOfTheOneInTheBundle() throws {
-        var stored = try StoredBundle(bundle("10.3.0.5"))
-        for region in ["first", "second"] {
-            let part = HostBundle.Part(
-                program: .controller,
-                commands: [HostBundle.put("controller.yaml", "region: \(region)")]
-            )
-            let end = SystemTime().wall + .seconds(3600)
-            stored.replaceController(
-                by: HostBundle(
-                    host: try HostAddress("10.3.0.5"),
-                    cluster: "acme",
-                    common: [HostBundle.put("ca.crl", region)],
-                    end: end,
-                    parts: [part]
-                )
-            )
-        }
-        stored.replace("ca.crl", with: "newest\n")
-        try stored.save()
-        #expect(try setUp("10.3.0.5", "agent").status == 0)
-        let run = try setUp("10.3.0.5")
-        #expect(
-            run.status == 0 && !run.output.contains("start holdfast-controller") && !run.output.contains("different"),
-            "\(run.output)"
-        )
-        #expect(
-            root.exists("etc/holdfast/agent.key") && root.text("etc/holdfast/controller.yaml") == "region: second\n"
-        )
-        #expect(root.text("etc/holdfast/ca.crl") == "newest\n")
+        let directory = ClusterDirectory(path: bench.path("acme"))
+        var later = try directory.emptyModel(of: HostAddress("10.3.0.5"))
+        later.add([HostFile("controller.yaml", "region: second")], for: .controller)
+        try directory.save(controller: later)
+        #expect(try setUp("10.3.0.5").status == 0)
+        #expect(root.exists("etc/holdfast/agent.key") && root.exists("etc/holdfast/dns.key"))
+        #expect(root.text("etc/holdfast/controller.yaml") == "region: second\n")
     }
 
     @Test func aHostDoesNotTakeTheBundleOfAnother() throws {

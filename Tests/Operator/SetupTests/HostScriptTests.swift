@@ -82,7 +82,7 @@ struct HostScriptTests {
     @Test func refusedSettingsRestartNothing() throws {
         let host = try ScriptedHost(["agent.yaml": "controllers: [a]\n", "controller.yaml": "id: c1\n"])
         let move = HostScript.command(["move_store", "# new"], reading: "wrong\n", of: "settings")
-        let stage = try AgentDocument("id: wrong", at: "test").staging()
+        let stage = try YAMLDocument("id: wrong", at: "test").staging()
         for script in [
             HostScript.addControllers.running([move]), HostScript.addControllers.calling("set_controllers", "wrong"),
             HostScript.addControllers.calling("check_agent_host"),

@@ -39,8 +39,8 @@ struct InitPatroniTests {
         })
     }
 
-    private func agent(on host: String, _ bench: Bench) throws -> AgentDocument {
-        try AgentDocument(try StoredBundle(bench.path("acme/hosts/\(host)")).file("agent.yaml") ?? "", at: host)
+    private func agent(on host: String, _ bench: Bench) throws -> YAMLDocument {
+        try bench.model(of: host).agentDocument()
     }
 
     @Test(arguments: [

@@ -235,7 +235,7 @@ struct InitTests {
         let after = try files(bench.path("acme"))
         let agent = "agent-us-east-1-10.1.0.7"
         #expect(
-            Set(after.keys).subtracting(before.keys) == [
+            Set(after.keys).subtracting(before.keys).filter { !$0.hasPrefix("hosts.d/10.1.0.7/") } == [
                 "hosts/10.1.0.7", "pki/issued/\(agent).crt", "pki/issued/\(agent).key",
             ]
         )
@@ -258,8 +258,7 @@ struct InitTests {
     @Test func aRenewedBundleHasOtherCertificatesAndIsOtherwiseTheSame() async throws {
         let bench = try Bench()
         #expect(await set(bench).code == 0)
-        let path = bench.path("acme/hosts/10.1.0.6")
-        var expected = try StoredBundle(path)
+        var expected = try bench.model(of: "10.1.0.6")
         let run = await bench.run(["add-host", "us-east-1=10.1.0.6", "--renew", "--dir", bench.path("acme")])
         #expect(run.code == 0, "\(run.error)")
         let renewed = try files(bench.path("acme"))
@@ -271,11 +270,11 @@ struct InitTests {
             }
         }
         for name in ["etcd.crt", "etcd.key", "etcd-issuer.crt", "etcd-issuer.key"] {
-            let issued = try #require(try StoredBundle(path).file(name))
+            let issued = try #require(try bench.model(of: "10.1.0.6").file(name))
             #expect(expected.file(name) != issued)
             expected.replace(name, with: issued)
         }
-        try expected.save()
+        try ClusterDirectory(path: bench.path("acme")).save(expected)
         #expect(try files(bench.path("acme")) == renewed)
     }
 

@@ -60,7 +60,7 @@ struct MaintenanceTests {
         let bench = try await bench()
         let directory = ClusterDirectory(path: bench.path("acme"))
         func passwords() throws -> Set<Substring> {
-            let texts = try ["hosts", "agents"].flatMap(directory.files).map { try TextFile.read($0) }
+            let texts = try InitTests().files(directory.path).values
             return Set(texts.joined().matches(of: /password=([0-9a-f]{32})/).map(\.1))
         }
         let before = try passwords()

@@ -77,7 +77,10 @@ struct ApplicationSwitch: Sendable {
             try await preflight()
             try requireInactiveData()
             record.before = try await current()
-            do throws(PortError) { try record.before?.deployment?.requireOwnNamespaces(of: affected ?? []) } catch {
+            do throws(PortError) {
+                try record.before?.deployment?.requireOwnNamespaces(of: affected ?? [])
+                if record.service != nil { try record.before?.deployment?.requireOwnData(besides: deployment, staging) }
+            } catch {
                 record.before = nil
                 throw error
             }

@@ -36,6 +36,21 @@ extension Deployment {
         }.map(\.name)
     }
 
+    /// A service that was added after the backup may keep its data below a mount of the `restored` one.
+    func requireOwnData(besides restored: Deployment, _ staging: Staging) throws(PortError) {
+        let replaced: [Directory] = staging.replaced.map(staging.production(of:))
+        let shared: [Directory] = restored.services.flatMap(\.mounts).map { staging.production(of: $0.source) }
+        for service in services where restored.service(named: service.name) == nil {
+            for path in service.mounts.filter({ !$0.isReadOnly }).map(\.source)
+            where path.isWithin(replaced) && !path.isWithin(staging.preserved) && !shared.contains(path) {
+                throw PortError(
+                    .rejected,
+                    "that would replace \(path) of \(service.name) too; choose a later time, or use --file"
+                )
+            }
+        }
+    }
+
     /// A namespace ends with its container, and a Compose file cannot join one of a service that it lacks.
     func requireOwnNamespaces(of names: [String]) throws(PortError) {
         for service in services {

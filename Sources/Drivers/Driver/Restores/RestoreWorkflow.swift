@@ -215,7 +215,10 @@ package struct RestoreWorkflow: Sendable {
         try advance(&record, to: .switching)
         do throws(PortError) { record.outputs = try await driver.switchOver(to: copy, driverContext(of: record)) } catch
         {
-            throw retracting(to: before, after: error)
+            // It may have got writes before the driver took it back.
+            guard copy.part != nil, error.isWorthless else { throw retracting(to: before, after: error) }
+            try advance(&record, to: .undone)
+            throw error
         }
         try advance(&record, to: .switched)
     }

@@ -113,7 +113,8 @@ package struct RestoredCopy: Hashable, Codable, Sendable {
     /// Whether an operator has overridden the driver's doubts about it.
     package var hasAcceptedDoubts: Bool?
     /// The only part that it replaces. Its switch and its undo then change all or nothing, and throw
-    /// ``PortError/Code/rejected`` only if production is as it was.
+    /// ``PortError/Code/rejected`` only if production is as it was. A switch that has undone itself throws
+    /// `PortError/worthless(_:)`.
     package var part: RestorePart?
 
     /// The end of a step's summary.

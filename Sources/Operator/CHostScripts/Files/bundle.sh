@@ -59,6 +59,7 @@ keep_old() {
 # put FILE OWNER: writes standard input to the file.
 put() {
     file=$folder/$1
+    mkdir -p "${file%/*}"
     (umask 077 && sed "$filling" >"$file.new")
     if keeps_newer "$1"; then return; fi
     keep_old

@@ -1,6 +1,6 @@
 #!/bin/sh
-# Sets up a PostgreSQL server, after bundle.sh and server.sh. It never deletes data: only an empty server becomes a replica, and even
-# its old directory is kept. Later commands search bundles for the lines of has_server and mark.
+# Sets up a PostgreSQL server, after bundle.sh, server.sh and mark.sh. It never deletes data: only an empty server becomes a replica,
+# and even its old directory is kept.
 : "${root?}" "${folder?}" "${part?}" "${application?}" "${version?}" "${name?}" "${port?}"
 : "${role?}" "${here?}" "${other?}" "${agent_hosts?}" "${agent_password?}" "${rejoin_password?}" "${has_server?}"
 
@@ -224,9 +224,6 @@ EOF
         *) fail "$other does not let this host follow it: run its bundle with prepare-postgres first. It said: $(ask_other '' 2>&1)" ;;
     esac
 }
-
-# It holds for these passwords and these data only.
-mark() { { echo "$rejoin_password"; LC_ALL=C "$programs/pg_controldata" "$data" | grep 'system identifier'; } | sha256sum; }
 
 is_primary() { [ "$(sql 'SELECT pg_is_in_recovery()' 2>/dev/null)" = f ]; }
 

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Writes etcd's revocation list, after certificates.sh. Bundles of earlier releases get it when they are renewed.
+# Writes etcd's revocation list, after certificates.sh.
 : "${folder?}" "${changed?}"
 
 # put_der FILE: writes the PEM of standard input to the file as DER.

@@ -1,10 +1,10 @@
 #!/bin/sh
-# The steps of holdfast rotate-secret, after maintenance.sh and check-configuration.sh.
+# The steps of holdfast rotate-secret, after maintenance.sh, check-configuration.sh and mark.sh.
 
 # describe_secret FILE: prints KEY VALUE lines, if the host has the file. Standard input has the new secret.
 describe_secret() {
     [ -f "$1" ] || return 0
-    stat -L -c 'access -m %a -o %U -g %G' "$1"
+    stat -L -c 'access %a %U:%G' "$1"
     if grep -qsF "$1" controller.yaml; then echo 'restart yes'; fi
     if cmp -s "$1" -; then return; fi
     if grep -qsF /etc/holdfast-pgbackrest/ agent.yaml; then echo 'archives yes'; fi
@@ -36,7 +36,7 @@ set_password() {
     [ ! -e "$1" ] || echo "s/password=[^[:space:]]*/password=$2/" | rewrite "$1" sed -f - "$1"
 }
 
-# update_mark FILE PASSWORD: after ask_server. It needs the function mark of the host's own bundle.
+# update_mark FILE PASSWORD: after ask_server.
 # shellcheck disable=SC2034 # mark reads these variables.
 update_mark() {
     rejoin_password=$2

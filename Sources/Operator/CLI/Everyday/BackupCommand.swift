@@ -2,6 +2,7 @@ import ArgumentParser
 import Client
 import Domain
 import OperatorAPI
+import Runbook
 
 /// `holdfast backup`. It takes no argument, so that a file for `control-plane backup` is never taken for an application.
 struct BackupCommand: EverydayCommand {
@@ -40,6 +41,17 @@ struct BackupCommand: EverydayCommand {
             Taken(backup: BackupName(step.id.rawValue), summary: step.outputs["backup"].map { "took \($0)" } ?? "taken")
         }
         try show(taken, in: environment)
+        // The controller leaves out what only a drained or lost agent takes.
+        let hooks: [HookName] = try await cluster.ask(.agents).flatMap(\.hooks)
+        let expected: [BackupName] = try await plan(on: cluster).checkedBackups.filter { hooks.contains($0.takeHook) }
+        guard taken.count < expected.count else { return }
+        let missing: String = expected.filter { !taken.map(\.backup).contains($0) }.map(\.rawValue).joined(
+            separator: ", "
+        )
+        throw CommandFailure(
+            .failed,
+            "no agent in the active region has taken the backups \(missing): see holdfast agents"
+        )
     }
 
     func run(standalone session: StandaloneSession) async throws(CommandFailure) {

@@ -44,8 +44,8 @@ struct DiscardCommand: EverydayCommand {
             let upkeep: BackupUpkeep = .discard(copy: copy, deletesKept: deleteKept, isPreview: isPreview)
             return try await perform(upkeep, on: cluster, in: environment)
         }
-        if deleteKept, !yes, !dryRun, environment.terminal.isInteractive {
-            _ = try await discard(isPreview: true)
+        if deleteKept, !yes, !dryRun {
+            if environment.terminal.isInteractive { _ = try await discard(isPreview: true) }
             try await Preview(environment: environment, output: output, isDryRun: false).confirm(Self.question)
         }
         try output.show(try await discard(isPreview: dryRun), in: environment, as: [])

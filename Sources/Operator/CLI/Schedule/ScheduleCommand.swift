@@ -23,6 +23,12 @@ struct ScheduleOptions: ParsableArguments, Sendable {
     var stateDir: String?
 
     func load(toleratingLint: Bool) throws(CommandFailure) -> (Plan, StandalonePaths) {
+        try Self.load(file, stateDir, toleratingLint: toleratingLint)
+    }
+
+    static func load(_ file: String, _ stateDir: String?, toleratingLint: Bool) throws(CommandFailure) -> (
+        Plan, StandalonePaths
+    ) {
         let findings: PlanFindings = try PlanFindings(file: file, isStandalone: true)
         guard let plan = findings.plan, plan.application.isWellFormed, toleratingLint || !findings.hasErrors else {
             throw CommandFailure(.failed, "the plan has errors:\n\(findings.errors)")

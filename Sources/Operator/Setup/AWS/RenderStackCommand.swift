@@ -47,13 +47,11 @@ struct RenderStackCommand: RunnableCommand {
     private func update(_ host: String, with agent: StackAgent?, in directory: ClusterDirectory, _ now: Timestamp)
         throws(CommandFailure)
     {
-        var bundle = try StoredBundle(directory.bundleFile(host))
-        if let text = agent?.text.replacing("\r\n", with: "\n") {
-            bundle.replace("agent.yaml", with: text.hasSuffix("\n") ? text : text + "\n")
-        }
-        try directory.updateRevocationLists(in: &bundle)
-        try bundle.save()
-        guard let end = bundle.expiry, end < now + CertificateLifetime.day * (CertificateLifetime.issued / 2) else {
+        var model: HostModel = try directory.model(of: host)
+        if let text = agent?.text.replacing("\r\n", with: "\n") { model.replace("agent.yaml", with: text) }
+        try directory.updateRevocationLists(in: &model)
+        try directory.save(model)
+        guard let end = model.expiry, end < now + CertificateLifetime.day * (CertificateLifetime.issued / 2) else {
             return
         }
         try directory.renew(HostAddress(host), now: now)

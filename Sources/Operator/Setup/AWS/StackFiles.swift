@@ -68,7 +68,7 @@ struct StackFiles {
                 "Peer2Region": second?.name, "Peer2Range": second?.range, "Peer2AddressA": second?.hosts.first,
             ]
             text += "    \(region.name):\n"
-            for (key, value) in values { text += "      \(key): \(try JSONText.line(of: value ?? "none"))\n" }
+            for (key, value) in values { text += "      \(key): \(FlowYAML.quoted(value ?? "none"))\n" }
         }
         return text
     }

@@ -137,12 +137,12 @@ struct StackInit {
                 "# The tunnels of aws/stack connect.\ncontrollers: [\(tunnels.joined(separator: ", "))]\n"
             try TextFile.replace(directory.operatorFile, with: config, .everyone)
             for folder in ["aws", "aws/packages", "files", "files/controllers"] { try directory.makeFolder(folder) }
-            var bundles: [HostBundle] = []
-            for region in layout.regions { bundles += try makeBundles(in: region, now) }
+            var models: [HostModel] = []
+            for region in layout.regions { models += try makeHosts(in: region, now) }
             let setUp = SetUp(
                 application: plan.plan.application,
                 writePorts: [],
-                hosts: try directory.write(bundles, topology, serving: []),
+                hosts: try directory.save(models, topology, serving: []),
                 primary: nil,
                 hasDNS: !plan.plan.dns.isEmpty,
                 standalone: .init(planVersion: carriedHistory?.planVersion, dnsGroups: plan.plan.dns.map(\.id)),
@@ -156,7 +156,7 @@ struct StackInit {
         }
     }
 
-    private func makeBundles(in region: StackRegion, _ now: Timestamp) throws(CommandFailure) -> [HostBundle] {
+    private func makeHosts(in region: StackRegion, _ now: Timestamp) throws(CommandFailure) -> [HostModel] {
         if region.hasAgents {
             var agent: Tree = agents[region.id] ?? .table
             agent["controllers"] = nil
@@ -168,19 +168,13 @@ struct StackInit {
         }
         return try region.hosts.map { address throws(CommandFailure) in
             let host = try HostAddress(address)
-            var bundle: HostBundle = try directory.bundle(for: host, now)
+            var model: HostModel = try directory.emptyModel(of: host)
             if let node = topology.all.first(where: { $0.host == host }) {
-                var part: HostBundle.Part =
-                    try topology.isSingle
-                    ? .init(program: .controller, commands: []) : directory.etcdMember(of: node, among: topology, now)
-                part.commands += try directory.commands(starting: node, by: topology.configuration(of: node), now)
-                if carriedHistory != nil {
-                    part.commands.insert(HostScript.needJournal.inlined, at: part.commands.count - 1)
-                }
-                bundle.parts.append(part)
+                model.add(try directory.files(ofController: node, among: topology, now), for: .controller)
+                model.needsJournal = carriedHistory != nil
             }
-            if region.hasAgents { bundle.parts.append(try directory.agent(on: host, of: region.id, now)) }
-            return bundle
+            if region.hasAgents { model.add(try directory.files(ofAgent: host, in: region.id, now), for: .agent) }
+            return model
         }
     }
 }

@@ -11,7 +11,7 @@ struct ApplicationAddition {
     private struct Host {
         let agent: BundledAgent
         let settings: HostSettings
-        let document: AgentDocument
+        let document: YAMLDocument
         let isServing: Bool
         /// A reload does not change an existing fence.
         let needsRestart: Bool
@@ -38,14 +38,15 @@ struct ApplicationAddition {
         _ job: Maintenance
     ) async throws(CommandFailure) {
         (self.outline, self.plan, self.edit, cluster, remote) = (outline, plan, edit, job.cluster, job.remote)
-        if TextFile.exists(planFile), try TextFile.read(planFile) != plan.text {
+        if outline.inherited == nil, TextFile.exists(planFile), try TextFile.read(planFile) != plan.text {
             throw CommandFailure(.refused, "\(planFile) exists, and is never overwritten: move it away")
         }
         let leftovers = ApplicationFootprint(
             application: outline.application,
-            prefix: outline.prefix
+            prefix: outline.prefix,
+            keepsBackups: outline.inherited != nil
         )
-        try self.edit.remove(leftovers, secrets: leftovers.secrets)
+        try self.edit.remove(leftovers, secrets: outline.inherited == nil ? leftovers.secrets : [])
         try self.edit.add(outline)
         let connected: Set<AgentID> = Set(try await cluster.ask(.agents).filter(\.isConnected).map(\.agent))
         for region in outline.isWatchOnly ? [] : [outline.active, outline.standby] {
@@ -93,8 +94,8 @@ struct ApplicationAddition {
         in region: RegionHosts,
         replacing leftovers: ApplicationFootprint
     ) async throws(CommandFailure) -> Host {
-        let settings = try HostSettings(outline, in: region, on: try HostAddress(agent.host))
-        var document = try await AgentDocument(on: agent.host, remote)
+        let settings = HostSettings(outline, in: region, on: try HostAddress(agent.host))
+        var document = try await YAMLDocument(on: agent.host, remote)
         let hasFence: Bool = document.tree["fences"]?[outline.application.rawValue] != nil
         try leftovers.remove(from: &document)
         for fence in document.entries("fences") {
@@ -108,8 +109,8 @@ struct ApplicationAddition {
                     + "--writes. Applications that share a database server belong in one plan"
             )
         }
-        for entry in settings.entries { try document.add(entry) }
-        let server: [String] = settings.server.map { [$0.functions.text] + $0.variables } ?? []
+        try settings.add(to: &document)
+        let server: [String] = settings.server.map { [$0.functions.text, $0.assignment] } ?? []
         return Host(
             agent: agent,
             settings: settings,
@@ -134,7 +135,7 @@ struct ApplicationAddition {
 
     func run(reason: String, report: (String) -> Void) async throws(CommandFailure) {
         for host in outline.controllerFiles.isEmpty ? [] : edit.controllerHosts {
-            try await remote.run(Self.script(outline.controllerFiles, on: host), on: host)
+            try await remote.run(Self.script(outline.controllerFiles.map(\.command), on: host), on: host)
         }
         for host in hosts where host.settings.server != nil {
             report("setting up the PostgreSQL \(isPrimary(host) ? "primary" : "standby") on \(host.agent.host)")
@@ -176,8 +177,8 @@ struct ApplicationAddition {
 
     private func stage(_ host: Host) async throws(CommandFailure) {
         let hasServer: Bool = host.settings.server != nil
-        var commands: [String] = host.settings.requirements + (hasServer ? ["find_server"] : [])
-        commands += host.settings.files
+        var commands: [String] = host.document.tree["directories"] == nil ? [] : [HostScript.needRsync.inlined]
+        commands += (hasServer ? ["find_server"] : []) + host.settings.files.map(\.command)
         commands.append(host.document.staging())
         try await run(commands, on: host)
     }
@@ -225,8 +226,8 @@ struct ApplicationAddition {
     }
 
     /// With the functions of a bundle. The commands run in a subshell, because they may exit early.
-    private static func script(_ commands: [String], on host: String) -> String {
+    static func script(_ commands: [String], on host: String) -> String {
         let subshell: [String] = ["(", HostScript.command(["same_host", host])] + commands + [")"]
-        return HostScript.bundle.text + HostScript.applications.running(subshell)
+        return HostScript.bundle.text + HostScript.unpack.text + HostScript.applications.running(subshell)
     }
 }

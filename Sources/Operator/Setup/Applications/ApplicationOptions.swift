@@ -6,7 +6,7 @@ import Domain
 struct ApplicationOptions: ParsableArguments {
     @Option(
         help: ArgumentHelp(
-            "lease: failovers can be automatic, but writes stop if Holdfast fails. confirmed: writes go on without "
+            "lease: failovers can be automatic, but writes stop if the active region loses both the controllers and the standby. confirmed: writes go on without "
                 + "Holdfast, an operator decides each failover, and two sites are enough. By default lease, or as in the cluster's first plan.",
             valueName: "mode"
         )
@@ -390,7 +390,7 @@ private enum Questions {
         Question(
             option: "--fencing",
             text:
-                "Fencing: lease (automatic failovers; writes stop if Holdfast fails) or confirmed (an operator decides; "
+                "Fencing: lease (automatic failovers; writes need the controllers or the standby) or confirmed (an operator decides; "
                 + "writes go on without Holdfast; two sites are enough)",
             defaultAnswer: defaultAnswer
         )

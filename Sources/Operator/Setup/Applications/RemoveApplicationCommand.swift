@@ -60,7 +60,7 @@ struct RemoveApplicationCommand: RunnableCommand {
 private struct ApplicationRemoval {
     private struct Host {
         let agent: BundledAgent
-        let document: AgentDocument
+        let document: YAMLDocument
         /// The keys that leave its agent.yaml.
         let removed: [String]
         /// The commands that make systemd start its jobs at boot only where they are active now.
@@ -107,9 +107,7 @@ private struct ApplicationRemoval {
         secrets = footprint.secrets
         // Without a plan, only the server's own host says whose database it is.
         for bundle in isFirst && !hasPlan ? try maintenance.hosts() : [] {
-            let entries: [Tree.Entry] = try AgentDocument(bundle.file("agent.yaml") ?? "", at: bundle.path).entries(
-                "databases"
-            )
+            let entries: [Tree.Entry] = try bundle.agentDocument().entries("databases")
             footprint.databases.formUnion(
                 entries.filter { $0.value.owningApplication == application }.map(\.key)
             )
@@ -148,8 +146,8 @@ private struct ApplicationRemoval {
         }
         var hasActiveFence: Bool = fenced.contains { $0.region == active }
         for agent in agents.filter({ $0.region != active }) + agents.filter({ $0.region == active }).reversed() {
-            let old = try await AgentDocument(on: agent.host, remote)
-            var document: AgentDocument = old
+            let old = try await YAMLDocument(on: agent.host, remote)
+            var document: YAMLDocument = old
             try footprint.remove(from: &document)
             let removed: [String] = (old.tree.entries ?? []).map(\.key).flatMap { section in
                 old.entries(section).filter { document.tree[section]?[$0.key] == nil }.map { "\(section).\($0.key)" }

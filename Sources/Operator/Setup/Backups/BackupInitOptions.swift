@@ -23,7 +23,7 @@ struct BackupInitOptions: ParsableArguments {
 
     @Option(
         help: ArgumentHelp(
-            "With --repository: how much data a restore may lose; by default 15m, or 25h with Compose.",
+            "With --repository: how much data a restore may lose; by default 15m, or 25h for a Compose project with large files that keep changing.",
             valueName: "duration"
         )
     )

@@ -13,8 +13,8 @@ struct ClusterArchiving: Hashable, Sendable {
     private let isShared: Bool
     private let mayRestart: Bool
 
-    /// The name of the configuration in a bundle.
-    private static let fileName: String = "pgbackrest.conf"
+    /// The name of the configuration among a host's files. The bundle installs it only if it chooses that method.
+    static let fileName: String = "pgbackrest.conf"
 
     /// The active region's location is first. `variables` are those of the operator's shell.
     init(
@@ -59,22 +59,26 @@ struct ClusterArchiving: Hashable, Sendable {
         return "pgbackrest: \(FlowYAML.mapping(values, adding: numbers))"
     }
 
-    /// The commands that choose the method, and set up pgBackRest if that is it.
-    func preparations(_ settings: BackupSettings) -> [String] {
-        let words: KeyValuePairs<String, String> = [
+    var file: HostFile { HostFile(Self.fileName, configuration) }
+
+    func variables(_ settings: BackupSettings) -> [String: String] {
+        [
             "stanza": stanza, "archive_timeout": "\(settings.archivingInterval.components.seconds)",
             "minimum_minor": "\(minimumMinorVersion)", "only_database": onlyDatabase ?? "",
-        ]
+        ].merging(mayRestart ? ["may_restart": "--restart"] : [:]) { $1 }
+    }
+
+    /// The commands that choose the method, and set up pgBackRest if that is it.
+    static func choice(with configuration: String) -> [String] {
         let texts: [(variable: String, name: String, text: String)] = [
-            ("configuration", Self.fileName, configuration),
+            ("configuration", fileName, configuration),
             ("push_script", "pgbackrest-push", "#!/bin/bash\n\(HostScript.pgBackRestPush.text)"),
             ("survey", "survey.sql", ArchivingServer.survey + "\n"),
             ("unlogged_table", "unlogged.sql", ArchivingServer.filledUnloggedTable + "\n"),
             ("placeholders", "placeholders", ArchivingServer.placeholders.sorted().map { "\($0)\n" }.joined()),
         ]
-        var commands: [String] = [words.map { "\($0.key)=\(ShellText.word($0.value))" }.joined(separator: " ")]
-        commands += texts.map { "\($0.variable)=$(\(HostScript.command(["cat"], reading: $0.text, of: $0.name))\n)" }
-        return commands + (mayRestart ? ["may_restart=--restart"] : []) + ["choose_backups"]
+        return texts.map { "\($0.variable)=$(\(HostScript.command(["cat"], reading: $0.text, of: $0.name))\n)" }
+            + ["choose_backups"]
     }
 
     /// The options of pgBackRest that repeat a file of /etc/holdfast, without the prefix `repo1-`.
@@ -84,12 +88,12 @@ struct ClusterArchiving: Hashable, Sendable {
         return ["s3-key": key.id, "s3-key-secret": key.secret]
     }
 
-    /// Whether the bundle's configuration has an S3 key.
-    static func hasKey(_ bundle: StoredBundle) -> Bool { bundle.file(fileName)?.contains("-s3-key=") == true }
+    /// Whether the host's configuration has an S3 key.
+    static func hasKey(_ model: HostModel) -> Bool { model.file(fileName)?.contains("-s3-key=") == true }
 
-    /// Gives those of the options that the bundle's configuration has their new values.
-    static func replace(_ options: [String: String], in bundle: inout StoredBundle) {
-        guard let text = bundle.file(fileName) else { return }
+    /// Gives those of the options that the host's configuration has their new values.
+    static func replace(_ options: [String: String], in model: inout HostModel) {
+        guard let text = model.file(fileName) else { return }
         let lines: [String] = text.fields(separatedBy: "\n").map { (line: String) -> String in
             guard let match = line.prefixMatch(of: #/repo\d+-([a-z0-9-]+)=/#), let value = options[String(match.1)]
             else {
@@ -97,6 +101,6 @@ struct ClusterArchiving: Hashable, Sendable {
             }
             return match.0 + value
         }
-        bundle.replace(fileName, with: lines.joined(separator: "\n"))
+        model.replace(fileName, with: lines.joined(separator: "\n"))
     }
 }

@@ -106,41 +106,24 @@ struct ClusterBackups: Hashable, Sendable {
 // MARK: The database hosts
 
 extension ClusterBackups {
-    /// The commands that write the secrets.
-    var files: [String] {
-        var commands: [String] = [HostBundle.put(Self.passwordFile, password)]
-        if let credentials { commands.append(HostBundle.put(Self.credentialsFile, credentials)) }
-        return commands
+    var files: [HostFile] {
+        [
+            HostFile(Self.passwordFile, password), credentials.map { HostFile(Self.credentialsFile, $0) },
+            archiving?.file,
+        ].compactMap(\.self)
     }
 
-    var functions: [HostScript] { archiving == nil ? [.backups] : [.backups, .clusterArchiving] }
-
-    /// The commands that run just before the agent starts.
-    var finalCommands: [String] { archiving == nil ? [] : ["adopt_archiving"] }
-
-    /// The commands that run before PostgreSQL is changed. Only `prepare-postgres` uses the storage, so a standby can be
-    /// rebuilt while that is down.
-    func preparations(isPrimary: Bool) -> [String] {
-        let dumps: [String] = dumpPreparations(isPrimary: isPrimary)
-        guard let archiving else { return dumps }
-        return archiving.preparations(settings) + [#"if [ "$method" = dumps ]; then"#] + dumps + ["fi"]
-    }
-
-    private func dumpPreparations(isPrimary: Bool) -> [String] {
-        var commands: [String] = ["need_restic"]
-        guard isPrimary else { return commands }
+    func add(to server: inout ServerSetUp, isPrimary: Bool) {
         let variables: [String] = environment.map { "\($0.key)=\($0.value)" }.sorted()
-        commands.append(#"if [ "$part" = prepare-postgres ]; then"#)
-        if !isUnderPatroni { commands.append(HostScript.command(["need_database", database])) }
-        commands += [#"mkdir -p "$folder""#] + files
-        for location in repositories {
-            commands.append(HostScript.command(["create_repository", location] + variables))
-        }
-        return commands + ["fi"]
+        server.dumps = ServerSetUp.Dumps(
+            database: isPrimary && !isUnderPatroni ? database : nil,
+            repositories: isPrimary ? repositories.map { [$0] + variables } : []
+        )
+        server.variables.merge(archiving?.variables(settings) ?? [:]) { $1 }
     }
 
     /// Its entry in agent.yaml on a server's host.
-    func entry(in region: RegionHosts, of outline: ApplicationOutline) -> AgentEntry {
+    func entry(in region: RegionHosts, of outline: ApplicationOutline) -> YAMLEntry {
         let locations: [String] = region == outline.active ? repositories : Array(repositories.reversed())
         let source: [String: String] = [
             "replaces": server, "database": database,
@@ -158,16 +141,16 @@ extension ClusterBackups {
             ]
             lines = others.map { "# if pgBackRest: \($0)" } + lines.map { "\($0) # if dumps" }
         }
-        return AgentEntry("backups", Self.name, lines.map { "\n  \($0)" }.joined())
+        return YAMLEntry("backups", Self.name, lines.map { "\n  \($0)" }.joined())
     }
 
     /// For the application's host.
-    static func hooks(of outline: ApplicationOutline) -> [AgentEntry] {
-        var entries: [AgentEntry] = []
+    static func hooks(of outline: ApplicationOutline) -> [YAMLEntry] {
+        var entries: [YAMLEntry] = []
         for verb in ["stop", "start"] where !outline.jobs.isEmpty {
             let command: String = FlowYAML.list(["systemctl", verb] + outline.jobs)
             entries.append(
-                AgentEntry("hooks", Self.hook(verb, of: outline.application), " {command: \(command), timeout: 10m}")
+                YAMLEntry("hooks", Self.hook(verb, of: outline.application), " {command: \(command), timeout: 10m}")
             )
         }
         return entries
@@ -240,17 +223,17 @@ extension ClusterBackups {
             let url: String = FlowYAML.quoted("{{target.endpoints.web}}\(page.path)")
             add("verify", "http.verify", with: "url: \(url)", more: ["timeout: 10s", FirstPlan.startupRetry])
         }
-        lines.append(
-            "      # Rebuilds the standby if it no longer follows, as after the restore of a base backup."
-        )
-        let parameter: String = "database: \(FlowYAML.quoted(server))"
-        return lines
-            + Self.inStandby(
+        return lines + Self.rejoinSteps(of: server, after: last, outline)
+    }
+
+    static func rejoinSteps(of server: String, after steps: [String], _ outline: ApplicationOutline) -> [String] {
+        ["      # Rebuilds the standby if it no longer follows, as after the restore of a base backup."]
+            + inStandby(
                 "rejoin",
                 "postgres.rejoin",
-                with: parameter,
+                with: "database: \(FlowYAML.quoted(server))",
                 of: outline,
-                more: ["needs: \(last.joined())", "on_failure: continue"]
+                more: ["needs: [\(steps.joined(separator: ", "))]", "on_failure: continue"]
             )
     }
 

@@ -89,16 +89,9 @@ struct CarriedFiles {
         }
     }
 
-    /// The beginning of the agent's part of the bundle.
-    var part: HostBundle.Part {
-        let commands: [String] = files.sorted { $0.key < $1.key }.map { name, file in
-            let words: [String] = ["unpack", "\(Self.folder)/\(name)", String(file.mode, radix: 8)]
-            return HostScript.command(words, reading: file.contents.base64Lines + "\n", of: "file")
+    var hostFiles: [HostFile] {
+        files.sorted { $0.key < $1.key }.map { name, file in
+            HostFile("\(Self.folder)/\(name)", copying: file.contents, mode: String(file.mode, radix: 8))
         }
-        return HostBundle.Part(
-            program: .agent,
-            functions: files.isEmpty ? [] : [.unpack],
-            commands: ["mkdir -p \"$folder/\(Self.folder)\""] + commands
-        )
     }
 }

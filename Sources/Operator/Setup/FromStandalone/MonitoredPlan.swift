@@ -15,6 +15,8 @@ struct MonitoredPlan {
     var warnings: [String] { changes + Self.files(of: plan) }
     private let written: WrittenPlan
 
+    static let fencingComment: String = "# Nothing stops the old region in a move. `lease` needs fences on the agents."
+
     /// With `keepsFencing` the plan stays as it is, for a cluster that has fences.
     ///
     /// - Throws: the errors for which a controller would refuse the plan.
@@ -94,9 +96,7 @@ struct MonitoredPlan {
         }
         for key in ["fencing_hook", "fencing_hook_timeout"] { commentOut(key, in: tree) }
         if plan.fencing == .lease, tree?["fencing"] == nil {
-            lines += [
-                "# Nothing stops the old region in a move. `lease` needs fences on the agents.", "fencing: none", "",
-            ]
+            lines += [fencingComment, "fencing: none", ""]
         }
         return lines.joined(separator: "\n")
     }

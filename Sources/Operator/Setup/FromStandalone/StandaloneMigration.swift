@@ -10,10 +10,16 @@ import Ports
 struct StandaloneMigration {
     let cluster: String
     let directory: ClusterDirectory
-    private let plan: MonitoredPlan
-    private let paths: StandalonePaths
+    let plan: MonitoredPlan
+    let paths: StandalonePaths
+    /// The cluster's plan.
+    var planText: String
+    /// For the controller's host.
+    var controllerFiles: [HostFile] = []
+    /// Further lines of controller.yaml.
+    var controllerSettings: String = ""
     private let hosts: MonitoredHosts
-    private let agents: AgentSettings
+    let agents: AgentSettings
     private let operatorName: OperatorName
     private let history: StandaloneHistory?
 
@@ -22,6 +28,7 @@ struct StandaloneMigration {
         cluster = try InitOptions.name(command.answers.cluster ?? "", example: "--from \(ShellText.word(file))")
         directory = ClusterDirectory(path: command.dir ?? cluster)
         plan = try MonitoredPlan(file: file)
+        planText = plan.text
         paths = StandalonePaths(plan: file, application: plan.plan.application, stateDirectory: command.stateDir)
         hosts = try MonitoredHosts(command.answers, for: plan.plan)
         do throws(PortError) { try environment.validateCommands?(paths, plan.plan) } catch {
@@ -59,12 +66,12 @@ struct StandaloneMigration {
         defer { withExtendedLifetime(history) {} }
         return try directory.create(cluster, for: operatorName, hosts.topology, now: now) {
             () throws(CommandFailure) in
-            try directory.write(plan.text, to: directory.planFile(plan.plan.application), .everyone)
+            try directory.write(planText, to: directory.planFile(plan.plan.application), .everyone)
             try history?.write(for: hosts.controller, into: directory)
             let setUp = SetUp(
                 application: plan.plan.application,
                 writePorts: [],
-                hosts: try makeBundles(now),
+                hosts: try makeHosts(now),
                 primary: nil,
                 hasDNS: !plan.plan.dns.isEmpty,
                 standalone: SetUp.Standalone(planVersion: history?.planVersion, dnsGroups: plan.plan.dns.map(\.id))
@@ -76,26 +83,31 @@ struct StandaloneMigration {
     }
 
     /// - Returns: the hosts, the controller's first.
-    private func makeBundles(_ now: Timestamp) throws(CommandFailure) -> [SetUp.Host] {
+    private func makeHosts(_ now: Timestamp) throws(CommandFailure) -> [SetUp.Host] {
         let node: ControllerNode = hosts.controller
         let controllers: String = hosts.topology.line + "\n"
-        var start: [String] = try directory.commands(starting: node, by: hosts.topology.configuration(of: node), now)
-        if history != nil { start.insert(HostScript.needJournal.inlined, at: start.count - 1) }
-        var bundles: [HostBundle] = [try directory.bundle(for: node.host, now)]
-        bundles[0].parts = [HostBundle.Part(program: .controller, commands: start)]
+        let configuration: String = hosts.topology.configuration(of: node) + controllerSettings
+        var models: [HostModel] = [try directory.emptyModel(of: node.host)]
+        models[0].add(controllerFiles + (try directory.files(ofController: node, configuration, now)), for: .controller)
+        models[0].needsJournal = history != nil
         for region in hosts.regions {
             try directory.write(controllers, to: directory.agentFile(region.region), .everyone)
             for host in region.hosts {
-                if host != node.host { bundles.append(try directory.bundle(for: host, now)) }
+                if host != node.host { models.append(try directory.emptyModel(of: host)) }
                 let settings: AgentSettings.Host? = agents.hosts[host]
-                let configuration: String = controllers + (settings?.text ?? "")
-                var part: HostBundle.Part = settings?.files.part ?? HostBundle.Part(program: .agent, commands: [])
-                part.commands += try directory.files(ofAgent: host, in: region.region, configuration, now)
-                part.commands.append(ClusterDirectory.startAgent)
-                bundles[host == node.host ? 0 : bundles.count - 1].parts.append(part)
+                let own: [HostFile] = try directory.files(
+                    ofAgent: host,
+                    in: region.region,
+                    controllers + (settings?.text ?? ""),
+                    now
+                )
+                models[host == node.host ? 0 : models.count - 1].add(
+                    (settings?.files.hostFiles ?? []) + own,
+                    for: .agent
+                )
             }
         }
-        return try directory.write(bundles, hosts.topology, serving: [])
+        return try directory.save(models, hosts.topology, serving: [])
     }
 }
 

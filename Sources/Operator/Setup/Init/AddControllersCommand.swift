@@ -41,7 +41,7 @@ struct AddControllersCommand: RunnableCommand {
 }
 
 /// Expands a cluster from one controller to three. No lease expires during it, and every step is idempotent.
-private struct ClusterExpansion {
+struct ClusterExpansion {
     let topology: ControllerTopology
     private let agents: [(id: AgentID, host: String)]
     private let directory: ClusterDirectory
@@ -118,23 +118,18 @@ private struct ClusterExpansion {
         let files = try await sharedFiles()
         try await tryHosts()
         report("starting etcd")
-        let bundles = try await startEtcd()
+        let models: [HostModel] = try await startEtcd()
         report("moving the store of \(old.id) into etcd")
         try await moveStore(own)
-        for (node, var bundle) in zip(topology.all, bundles) {
-            let settings =
+        for (node, var model) in zip(topology.all, models) {
+            let settings: String =
                 "region: \(node.region)\n" + own.filter { !$0.isAbout(Self.ownKeys) }.map { "\($0)\n" }.joined()
-            bundle.parts[0].commands +=
-                ["base64 -d <<'end of files' | tar -xz --skip-old-files -C \"$folder\"\n\(files)\nend of files"]
-                + (try directory.commands(
-                    starting: node,
-                    by: settings + topology.etcdSettings(of: node, initial: []),
-                    environment.now
-                ))
-            try directory.save(controllerBundle: bundle)
+                + topology.etcdSettings(of: node, initial: [])
+            model.add([files] + (try directory.files(ofController: node, settings, environment.now)), for: .controller)
+            try directory.save(controller: model)
             guard node != old else { continue }
             report("starting \(node.id) on \(node.host)")
-            try await remote.run(bundle.text, on: node.host.description)
+            try await remote.run(model.bundle, on: node.host.description)
         }
         try await remote.wait(for: "the new controllers: journalctl -u holdfast-controller on their hosts says why") {
             () async throws(CommandFailure) in
@@ -173,15 +168,14 @@ private struct ClusterExpansion {
             + (hasBackups ? [] : [String(ControllerTopology.backups.dropLast())])
     }
 
-    /// The files in /etc/holdfast that plans reference and the controller can read, such as the DNS key, as a base64
-    /// archive.
-    private func sharedFiles() async throws(CommandFailure) -> String {
+    /// The files in /etc/holdfast that plans reference and the controller can read, such as the DNS key.
+    private func sharedFiles() async throws(CommandFailure) -> HostFile {
         let script: String = HostScript.addControllers.calling("pack_shared_files")
-        let text = try await remote.read(script, on: old.host.description).joined(separator: "\n")
-        guard text.utf8.count < HostAnswer.maxScriptSize / 2 else {
+        let text: String = try await remote.read(script, on: old.host.description).joined()
+        guard text.utf8.count < HostAnswer.maxScriptSize / 2, let archive = Data(base64Encoded: text) else {
             throw Self.byHand("/etc/holdfast on \(old.host) has too much to be copied")
         }
-        return text
+        return HostFile(HostFile.sharedArchive, copying: archive, mode: "600")
     }
 
     private func tryHosts() async throws(CommandFailure) {
@@ -195,19 +189,19 @@ private struct ClusterExpansion {
 
     // MARK: The steps
 
-    /// - Returns: the bundles of the three hosts, so far without their controllers.
-    private func startEtcd() async throws(CommandFailure) -> [HostBundle] {
-        var bundles: [HostBundle] = []
+    /// - Returns: the three hosts, so far only with their members.
+    private func startEtcd() async throws(CommandFailure) -> [HostModel] {
+        var models: [HostModel] = []
         for node in topology.all {
-            var bundle = try directory.bundle(for: node.host, environment.now)
-            bundle.parts = [try directory.etcdMember(of: node, among: topology, environment.now)]
-            try await remote.run(bundle.text, on: node.host.description)
-            bundles.append(bundle)
+            var model: HostModel = try directory.emptyModel(of: node.host)
+            model.add(try directory.files(ofEtcdMember: node, among: topology, environment.now), for: .controller)
+            try await remote.run(model.bundle, on: node.host.description)
+            models.append(model)
         }
         try await remote.wait(for: "etcd: the three hosts have to reach each other on the ports 7424 and 7425") {
             await environment.onHost(old.host.description, topology.etcdHealth).hasSucceeded
         }
-        return bundles
+        return models
     }
 
     /// The controller issues extended leases when it stops, and migrates its store when it starts.
@@ -236,22 +230,23 @@ extension String {
 
 // After `holdfast add-controllers`, so that a host that is set up again knows all of them.
 extension ClusterDirectory {
-    func save(controllerBundle bundle: HostBundle) throws(CommandFailure) {
-        if !TextFile.exists("\(path)/hosts") { try makeFolder("hosts") }
-        let file = bundleFile(bundle.host)
-        guard TextFile.exists(file) else { return try write(bundle.text, to: file, .ownerOnly) }
-        var stored = try StoredBundle(file)
-        stored.replaceController(by: bundle)
-        stored.replace("ca.crl", with: try read(pki.listFile))
-        try stored.save()
+    /// Adds its files to those that its host has already.
+    func save(controller new: HostModel) throws(CommandFailure) {
+        guard TextFile.exists(bundleFile(new.host)) else { return try save(new) }
+        var model: HostModel = try model(of: new.host)
+        for file in new.files { model.add([file], for: file.program) }
+        try save(model)
     }
 
     /// Updates every controller list in the directory, and optionally in an operator's configuration file.
     func write(_ topology: ControllerTopology, alsoIn own: String?) throws(CommandFailure) {
-        let listed = ["agents", "hosts"].flatMap(files(in:))
-        for file in (listed + [operatorFile] + (own.map { [$0] } ?? [])).filter(TextFile.exists) {
-            let text = try TextFile.read(file).replacing(/(?m)^controllers: *\[.*\]/, with: topology.line)
-            try TextFile.replace(file, with: text, .ownerOnly)
+        func updated(_ text: String) -> String { text.replacing(/(?m)^controllers: *\[.*\]/, with: topology.line) }
+        for file in (files(in: "agents") + [operatorFile] + (own.map { [$0] } ?? [])).filter(TextFile.exists) {
+            try TextFile.replace(file, with: updated(try TextFile.read(file)), .ownerOnly)
+        }
+        for var model in try hosts() {
+            model.replace("agent.yaml", with: updated(model.file("agent.yaml") ?? ""))
+            try save(model)
         }
         guard var setUp = try setUp() else { return }
         for node in topology.all {

@@ -9,14 +9,12 @@ struct AlertWebhook {
     var prefix: String = ""
 
     /// What the plan has in the channel's `with:`.
-    var parameter: String {
-        get throws(CommandFailure) {
-            isSecret ? "url_file: /etc/holdfast/\(file)" : "url: \(try JSONText.line(of: url))"
-        }
-    }
+    var parameter: String { isSecret ? "url_file: /etc/holdfast/\(file)" : "url: \(FlowYAML.quoted(url))" }
 
-    /// The commands for the bundle of each controller.
-    var commands: [String] { isSecret ? [HostBundle.put(file, url, owner: "holdfast")] : [] }
+    /// For each controller.
+    var files: [HostFile] { isSecret ? [HostFile(file, url, owner: HostFile.controllerUser)] : [] }
+
+    var channel: String { "{uses: \(kind.rawValue), with: {\(parameter)}}" }
 
     var isSecret: Bool { kind != .webhook || SecretURL.containsKey(url) }
 

@@ -6,7 +6,7 @@ import FoundationEssentials
 /// The directory that `holdfast init` creates on the administrator's machine:
 ///
 /// - `pki`, the authority; `pki/etcd`, one for etcd alone, which admits every certificate of its authority
-/// - `hosts/HOST`, a ``HostBundle`` for each host
+/// - `hosts.d/HOST`, the ``HostModel`` of each host; `hosts/HOST` is the bundle that is generated from it
 /// - `agents/REGION.yaml`, the agent.yaml of the region's hosts, for those that are added later; `REGION.dsn` is their login
 /// - `operator`, the files of ~/.config/holdfast
 /// - `APPLICATION.yaml`, the first plan of each application
@@ -126,12 +126,6 @@ extension ClusterDirectory {
         return names.sorted().map { "\(path)/\(folder)/\($0)" }
     }
 
-    /// The bundles of all hosts, without copies under other names, such as an editor's backups.
-    func bundles() throws(CommandFailure) -> [StoredBundle] {
-        try files(in: "hosts").filter { !$0.contains(/\/\.[^\/]*$/) }.map(StoredBundle.init)
-            .filter { $0.text.contains("# Sets up Holdfast on \($0.host), ") }
-    }
-
     /// Creates bundles for additional hosts without changing existing files.
     func add(_ hosts: RegionHosts, now: Timestamp) throws(CommandFailure) {
         try requireOwnHosts()
@@ -151,9 +145,9 @@ extension ClusterDirectory {
         }
         for host in hosts.hosts { try requireNew(host) }
         for host in hosts.hosts {
-            var bundle = try bundle(for: host, now)
-            bundle.parts = [try agent(on: host, of: region, now)]
-            try write(bundle.text, to: bundleFile(host), .ownerOnly)
+            var model: HostModel = try emptyModel(of: host)
+            model.add(try files(ofAgent: host, in: region, now), for: .agent)
+            try save(model)
         }
     }
 
@@ -169,23 +163,22 @@ extension ClusterDirectory {
         guard TextFile.exists(file) else {
             throw CommandFailure(.failed, "there is no \(file) to renew: leave out --renew, or correct --dir")
         }
-        var bundle = try StoredBundle(file)
-        for program in ["agent", "controller"] {
-            guard let old = bundle.file("\(program).crt") else { continue }
+        var model: HostModel = try model(of: host)
+        for program in HostProgram.allCases {
+            guard let old = model.file("\(program).crt") else { continue }
             let issued = try issue(try holder(of: old, in: file), now)
-            bundle.replace("\(program).crt", with: issued.certificate)
-            bundle.replace("\(program).key", with: issued.key)
+            model.replace("\(program).crt", with: issued.certificate)
+            model.replace("\(program).key", with: issued.key)
         }
-        try updateRevocationLists(in: &bundle)
-        try renewIssuers(in: &bundle, now)
-        bundle.expire(at: Self.end(now))
-        try bundle.save()
+        try updateRevocationLists(in: &model)
+        try renewIssuers(in: &model, now)
+        try save(model)
     }
 
-    func updateRevocationLists(in bundle: inout StoredBundle) throws(CommandFailure) {
-        bundle.replace("ca.crl", with: try read(pki.listFile))
-        if bundle.file(EtcdRevocationList.name) != nil {
-            EtcdRevocationList.renew(in: &bundle, with: try read(etcdAuthority.listFile))
+    func updateRevocationLists(in model: inout HostModel) throws(CommandFailure) {
+        model.replace("ca.crl", with: try read(pki.listFile))
+        if model.file(EtcdSettings.revocationList) != nil {
+            model.replace(EtcdSettings.revocationList, with: try read(etcdAuthority.listFile))
         }
     }
 

@@ -34,7 +34,7 @@ struct ApplicationOutline: Hashable, Sendable {
     let isWatchOnly: Bool
     /// The ports that accept writes. Fences close them.
     let writePorts: [UInt16]
-    let postgres: PostgresSetUp?
+    var postgres: PostgresSetUp?
     let patroni: PatroniSetUp?
     /// `nil` if only Patroni's database is guarded.
     let page: WebPage?
@@ -51,6 +51,8 @@ struct ApplicationOutline: Hashable, Sendable {
     var workload: KubernetesWorkload?
     /// Only with `--repository`.
     var backups: ClusterBackups?
+    /// Only for a single server that gains a standby.
+    var inherited: InheritedSettings?
 
     /// What the plan calls its PostgreSQL database, if it has one.
     var database: String? {

@@ -7,7 +7,7 @@ import OperatorAPI
 struct DeployCommand: RunnableCommand {
     static let configuration = CommandConfiguration(
         commandName: "deploy",
-        abstract: "Sets up the hosts after holdfast init, applies the plan, and waits until a failover would succeed.",
+        abstract: "Sets up the hosts after holdfast init, applies the plan, and waits until a recovery would succeed.",
         discussion: """
             It needs passwordless ssh to the hosts as root, and the packages on them. The hosts that serve customers \
             come last. Their ports are blocked for about a second each, until their agent has its lease. Patroni's \

@@ -25,7 +25,7 @@ struct Deployment {
                 "there is no \(directory.setUpFile): name the directory of holdfast init with --dir"
             )
         }
-        guard setUp.isRemoved != true, setUp.standalone == nil else {
+        guard setUp.isRemoved != true else {
             throw CommandFailure(
                 .usage,
                 "deploy is for the first set-up of a new plan: holdfast check says what comes next"
@@ -43,7 +43,12 @@ struct Deployment {
         let done: SetUpProgress = survey.progress
         try requirePrerequisites(survey)
         let waiting: [SetUp.Host] = setUp.hosts.filter { !done.setUp.contains($0.address) }
-        for host in waiting where host.controller != nil { try await runBundle("controller", on: host.address) }
+        for host in waiting where host.controller != nil {
+            if setUp.standalone?.planVersion != nil, !done.isHistoryInstalled {
+                try await remote.run(try TextFile.read(directory.historyFile), on: host.address)
+            }
+            try await runBundle("controller", on: host.address)
+        }
         try await remote.wait(for: "the controllers: journalctl -u holdfast-controller on their hosts says why") {
             () async throws(CommandFailure) in
             _ = try await cluster.ask(.status)
@@ -57,7 +62,7 @@ struct Deployment {
         let serving: [SetUp.Host] = waiting.filter(\.isServing)
         try await startAgents(on: serving.filter { $0.address == primary })
         try await startAgents(on: serving.filter { $0.address != primary })
-        let note: String? = try admitOperator()
+        let note: String? = try directory.admitOperator(environment, report: report)
         if !done.isPlanApplied {
             report("applying \(planFile)")
             try await apply(plan)
@@ -116,15 +121,54 @@ struct Deployment {
         _ = try await cluster.send(.applyPlan(source: text, fileName: planFile, reason: Self.reason, dryRun: false))
     }
 
+    private func finish(adoptingDNS: Bool) async throws(CommandFailure) -> String {
+        for group in adoptingDNS ? setUp.standalone?.dnsGroups ?? ["public"] : [] {
+            report("adopting the DNS record")
+            _ = try await cluster.send(
+                .adoptDNS(application: application, group: group, override: nil, reason: Self.reason)
+            )
+        }
+        guard setUp.isWatchOnly != true else { return "\(application) is watched, but not guarded" }
+        let goal: String = setUp.hasFences ? "failover" : "recovery"
+        report("waiting until a \(goal) would succeed")
+        try await remote.awaitReadiness(of: application, on: cluster, for: goal)
+        return "\(application) is guarded, and a \(goal) would succeed now"
+    }
+
+    private static let reason: String = "first plan"
+}
+
+extension RemoteHosts {
+    func awaitReadiness(of application: ApplicationID, on cluster: Cluster, for goal: String)
+        async throws(CommandFailure)
+    {
+        var obstacles: [String] = ["the controllers do not answer"]
+        try? await wait(for: "readiness", .seconds(120)) { () async throws(CommandFailure) in
+            guard let view = try await cluster.ask(.ready).first(where: { $0.application == application }) else {
+                return false
+            }
+            obstacles = view.obstacles.map(\.reason) + [view.doubt].compactMap(\.self)
+            return obstacles.isEmpty
+        }
+        guard obstacles.isEmpty else {
+            throw CommandFailure(
+                .failed,
+                "the hosts are set up, but a \(goal) would not succeed: \(obstacles.joined(separator: "; "))\nholdfast ready says what to do"
+            )
+        }
+    }
+}
+
+extension ClusterDirectory {
     /// Never overwrites another cluster's configuration.
     ///
     /// - Returns: what the operator must do instead.
-    private func admitOperator() throws(CommandFailure) -> String? {
-        if (try? ConnectionSettings(.only(config: nil), in: environment)).map(directory.isTrusted) == true {
+    func admitOperator(_ environment: CommandEnvironment, report: (String) -> Void) throws(CommandFailure) -> String? {
+        if (try? ConnectionSettings(.only(config: nil), in: environment)).map(isTrusted) == true {
             return nil
         }
         guard let file = ConnectionSettings.defaultFile(in: environment), !TextFile.exists(file) else {
-            return "to reach this cluster: \(SetUp.operatorCommand(directory, environment))"
+            return "to reach this cluster: \(SetUp.operatorCommand(self, environment))"
         }
         let folder: String = URL(filePath: file).deletingLastPathComponent().path
         do { try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true) } catch {
@@ -134,40 +178,11 @@ struct Deployment {
         for name in ["ca.crt", "operator.crt", "operator.key", "config.yaml"] {
             try TextFile.replace(
                 "\(folder)/\(name)",
-                with: try TextFile.read("\(directory.operatorFolder)/\(name)"),
+                with: try TextFile.read("\(operatorFolder)/\(name)"),
                 .ownerOnly
             )
         }
         report("copied the operator's certificate to \(folder)")
         return nil
     }
-
-    private func finish(adoptingDNS: Bool) async throws(CommandFailure) -> String {
-        if adoptingDNS {
-            report("adopting the DNS record")
-            _ = try await cluster.send(
-                .adoptDNS(application: application, group: "public", override: nil, reason: Self.reason)
-            )
-        }
-        guard setUp.hasFences else { return "\(application) is watched, but not guarded" }
-        report("waiting until a failover would succeed")
-        var obstacles: [String] = []
-        try? await remote.wait(for: "readiness", .seconds(120)) { () async throws(CommandFailure) in
-            guard let view = try await cluster.ask(.ready).first(where: { $0.application == application }) else {
-                return false
-            }
-            obstacles = view.obstacles.map(\.reason) + [view.doubt].compactMap(\.self)
-            return obstacles.isEmpty
-        }
-        let view: ReadinessView? = try await cluster.ask(.ready).first { $0.application == application }
-        guard view?.obstacles.isEmpty == true, view?.doubt == nil else {
-            throw CommandFailure(
-                .failed,
-                "the hosts are set up, but a failover would not succeed: \(obstacles.joined(separator: "; "))\nholdfast ready says what to do"
-            )
-        }
-        return "\(application) is guarded, and a failover would succeed now"
-    }
-
-    private static let reason: String = "first plan"
 }

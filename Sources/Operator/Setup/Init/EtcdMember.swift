@@ -5,28 +5,6 @@ extension ControllerTopology {
     /// Not etcd's default ports, which Patroni or Kubernetes may be using on the same host.
     private static let ports = (client: 7424, peer: 7425)
 
-    /// What the controller's part of a bundle begins with: its member of etcd.
-    ///
-    /// - Parameters:
-    ///   - node: the controller.
-    ///   - cluster: the cluster's name.
-    ///   - files: the commands that write the member's certificates.
-    /// - Returns: the part, so far without the controller.
-    func member(of node: ControllerNode, in cluster: String, files: [String]) -> HostBundle.Part {
-        let urls = [clientURL(node), peerURL(node), others(node).map(clientURL).joined(separator: ",")]
-        return HostBundle.Part(
-            program: .controller,
-            functions: [.etcd, .putDER],
-            preparations: ["need_etcd"],
-            commands: files + [
-                HostScript.makeEtcdRenewable.inlined,
-                HostBundle.put("etcd.env", environment(of: node, in: cluster)),
-                HostScript.command(["replace_lost_member", node.id.rawValue] + urls),
-                "start holdfast-etcd",
-            ]
-        )
-    }
-
     /// A script for a controller's host that succeeds when all etcd members are healthy.
     var etcdHealth: String {
         HostScript.etcd.calling("members", all.map(clientURL).joined(separator: ","), "endpoint", "health")
@@ -38,7 +16,7 @@ extension ControllerTopology {
 
     /// etcd.env. Members authenticate by certificate rather than by address, so neither a DNS outage nor NAT disrupts
     /// them.
-    private func environment(of node: ControllerNode, in cluster: String) -> String {
+    func environment(of node: ControllerNode, in cluster: String) -> String {
         """
         ETCD_NAME=\(node.id)
         ETCD_DATA_DIR=/var/lib/holdfast/etcd
@@ -72,19 +50,26 @@ extension ControllerTopology {
     }
 }
 
-/// etcd-ca.crl. A bundle carries it as PEM and writes it as DER: etcd 3.4 and 3.5 read both, later versions only DER.
-enum EtcdRevocationList {
-    static let name = "etcd-ca.crl"
-    private static let (plainPut, derPut) = ("put \(name) root <<", "put_der \(name) <<")
+/// The etcd.env of a member.
+struct EtcdSettings {
+    let text: String
 
-    /// The command that writes it.
-    static func put(_ pem: String) -> String {
-        HostBundle.put(name, pem).replacing(plainPut, with: derPut, maxReplacements: 1)
+    static let fileName: String = "etcd.env"
+    /// A bundle carries it as PEM and writes it as DER: etcd 3.4 and 3.5 read both, later versions only DER.
+    static let revocationList: String = "etcd-ca.crl"
+
+    var name: String { self["ETCD_NAME"] }
+    var clientURL: String { self["ETCD_ADVERTISE_CLIENT_URLS"] }
+    var peerURL: String { self["ETCD_INITIAL_ADVERTISE_PEER_URLS"] }
+
+    /// The client URLs of the other members, which have the same ports.
+    var otherClients: String {
+        let port: Substring = clientURL.split(separator: ":").last ?? ""
+        return self["ETCD_INITIAL_CLUSTER"].matches(of: /([^,=]+)=([^,]+):\d+/).filter { $0.1 != name }
+            .map { "\($0.2):\(port)" }.joined(separator: ",")
     }
 
-    /// Updates the list in a bundle. A bundle from an earlier release, which wrote PEM, is converted to write DER.
-    static func renew(in bundle: inout StoredBundle, with pem: String) {
-        bundle.replace(name, with: pem)
-        bundle.replace(command: plainPut, with: derPut, defining: HostScript.certificates.text + HostScript.putDER.text)
+    private subscript(key: String) -> String {
+        text.split(separator: "\n").last { $0.hasPrefix("\(key)=") }.map { String($0.dropFirst(key.count + 1)) } ?? ""
     }
 }

@@ -19,10 +19,14 @@ struct FirstPlan {
     init(_ outline: ApplicationOutline, facts: LintFacts = LintFacts()) throws(CommandFailure) {
         let restores: String = outline.backups.map { "\n\($0.scenarios(of: outline))" } ?? ""
         let parts: [String] = [
-            Self.opening(outline), try Self.regions(outline), try Self.checks(outline), try Self.dns(outline),
-            try Self.scenario(outline) + restores + Self.drills(outline), try Self.channels(outline),
+            Self.opening(outline), Self.regions(outline), Self.checks(outline), Self.dns(outline),
+            Self.scenario(outline) + restores + Self.drills(outline), Self.channels(outline),
         ]
-        text = parts.joined(separator: "\n")
+        let generated: String = parts.joined(separator: "\n")
+        text =
+            try outline.inherited.map { inherited throws(CommandFailure) in
+                try GrownPlan(inherited, taking: generated, outline).text
+            } ?? generated
         startsApplication =
             !outline.startup.needsDatabase || !outline.takeOver.isEmpty || !outline.jobs.isEmpty
             || outline.workload != nil
@@ -65,7 +69,7 @@ struct FirstPlan {
 
     /// With backups, the plan's RPO is theirs, so a scenario that moves the application states its own.
     private static func moveObjectives(_ outline: ApplicationOutline) -> String {
-        guard outline.backups != nil, let rpo = failoverRPO(outline) else { return "" }
+        guard outline.backups != nil || outline.inherited != nil, let rpo = failoverRPO(outline) else { return "" }
         return "\n    objectives: {rpo: \(rpo)}                # for replication; the plan's rpo is for backups"
     }
 
@@ -101,22 +105,22 @@ struct FirstPlan {
             "\ndetection:\n  lease: {ttl: 15s}                      # for a single controller; with three leave it out\n"
     }
 
-    private static func regions(_ outline: ApplicationOutline) throws(CommandFailure) -> String {
-        func serving(_ region: RegionHosts, _ role: String) throws(CommandFailure) -> String {
+    private static func regions(_ outline: ApplicationOutline) -> String {
+        func serving(_ region: RegionHosts, _ role: String) -> String {
             guard let page = outline.page else {
                 let members: String = FlowYAML.quoted(outline.patroni?.cluster(in: region).endpoints ?? "")
                 return "  \(region.region): {role: \(role), endpoints: {members: \(members)}}\n"
             }
-            let web = try JSONText.line(of: page.origin(on: region.first))
-            let address = try JSONText.line(of: "\(region.first.inURL):\(page.port)")
+            let web = FlowYAML.quoted(page.origin(on: region.first))
+            let address = FlowYAML.quoted("\(region.first.inURL):\(page.port)")
             let host = outline.hasHostCheck ? ", host: \(address)" : ""
             return "  \(region.region): {role: \(role), endpoints: {web: \(web)\(host)}}\n"
         }
         let witness = outline.placement.witness.map { "  \($0.region): {role: witness}\n" } ?? ""
-        return try "regions:\n" + serving(outline.active, "active") + serving(outline.standby, "standby") + witness
+        return "regions:\n" + serving(outline.active, "active") + serving(outline.standby, "standby") + witness
     }
 
-    private static func checks(_ outline: ApplicationOutline) throws(CommandFailure) -> String {
+    private static func checks(_ outline: ApplicationOutline) -> String {
         // CloudNativePG restarts a primary to demote it.
         let scope: String = outline.workload == nil ? "" : ", only_active: true"
         // Three agents probe each database there, and every probe is a TLS login.
@@ -136,7 +140,7 @@ struct FirstPlan {
         // Agents that only watch have no login and copy nothing.
         let replication: String = outline.isWatchOnly ? "" : (database ?? "") + files.joined()
         let availability: String =
-            try outline.page.map { page throws(CommandFailure) in try checks(of: page, outline) }
+            outline.page.map { checks(of: $0, outline) }
             ?? memberChecks(outline)
         return "checks:\n" + availability + replication + (outline.backups?.check ?? "")
     }
@@ -152,8 +156,8 @@ struct FirstPlan {
         """
     }
 
-    private static func checks(of page: WebPage, _ outline: ApplicationOutline) throws(CommandFailure) -> String {
-        let url = try JSONText.line(of: "{{region.endpoints.web}}\(page.path)")
+    private static func checks(of page: WebPage, _ outline: ApplicationOutline) -> String {
+        let url = FlowYAML.quoted("{{region.endpoints.web}}\(page.path)")
         let purpose =
             outline.startup.needsDatabase
             ? "the application itself" : "a page that needs no database: the standby's is fenced"
@@ -188,7 +192,7 @@ struct FirstPlan {
 
     private static func scaleID(_ deployment: KubernetesWorkload.Deployment) -> String { "scale-\(deployment.name)" }
 
-    private static func dns(_ outline: ApplicationOutline) throws(CommandFailure) -> String {
+    private static func dns(_ outline: ApplicationOutline) -> String {
         guard let dns = outline.dns else {
             let example = DNSOutline(
                 record: "\(outline.application).example.com",
@@ -200,17 +204,17 @@ struct FirstPlan {
             let start: String? =
                 outline.takeOver.isEmpty ? outline.workload?.deployments.last.map(scaleID) : "take-over"
             let needs: String = (start ?? data).map { "needs: \($0), " } ?? ""
-            let section = try records(of: example, outline).split(separator: "\n").map { "# \($0)\n" }.joined()
+            let section = records(of: example, outline).split(separator: "\n").map { "# \($0)\n" }.joined()
             return """
                 # To change DNS when the application moves, fill this in, add this step to each runbook, and give `verify` the line `needs: dns`:
                 #   - {id: dns, uses: dns.failover, with: {record: public, to: "{{target}}"}, \(needs)retry: {attempts: 7, backoff: 2s}}
                 \(section)
                 """
         }
-        return try records(of: dns, outline)
+        return records(of: dns, outline)
     }
 
-    private static func records(of dns: DNSOutline, _ outline: ApplicationOutline) throws(CommandFailure) -> String {
+    private static func records(of dns: DNSOutline, _ outline: ApplicationOutline) -> String {
         let hosts = [outline.active.first, outline.standby.first]
         let type =
             switch (hosts[0].address, hosts[1].address) {
@@ -218,12 +222,12 @@ struct FirstPlan {
             case (.v6?, .v6?): "AAAA"
             case (_, _): "CNAME"
             }
-        let server = try JSONText.line(of: dns.server)
+        let server = FlowYAML.quoted(dns.server)
         let (provider, parameters, ttl): (DNSProviderKind, String, Int) =
             DNSOutline.isCloudflare(dns.server)
             ? (.cloudflare, "zone: \(dns.zone), token_file: /etc/holdfast/\(outline.dnsKeyFile)", 60)
             : (.rfc2136, "server: \(server), zone: \(dns.zone), key_file: /etc/holdfast/\(outline.dnsKeyFile)", 5)
-        let values = try hosts.map { host throws(CommandFailure) in try JSONText.line(of: [host.description]) }
+        let values: [String] = hosts.map { FlowYAML.list([$0.description]) }
         return """
             dns:
               public:
@@ -240,7 +244,7 @@ struct FirstPlan {
             """
     }
 
-    private static func scenario(_ outline: ApplicationOutline) throws(CommandFailure) -> String {
+    private static func scenario(_ outline: ApplicationOutline) -> String {
         let lacking: String =
             outline.placement.fencing == .lease
             ? "a witness, and two agents in every region" : "a witness and a fencing_hook"
@@ -255,7 +259,7 @@ struct FirstPlan {
                 when: {region: active, verdict: [failed, unreachable]\(grace)}
                 mode: \(mode)\(moveObjectives(outline))
                 runbook:
-            \(try steps(outline, isPlanned: false))
+            \(steps(outline, isPlanned: false))
             """
         guard outline.database != nil || !outline.directories.isEmpty else { return failure }
         let limit: String = outline.directories.isEmpty && outline.patroni == nil ? "20s" : "30s"
@@ -268,11 +272,11 @@ struct FirstPlan {
               switchover:
                 failover: true\(budget)\(moveObjectives(outline))
                 runbook:
-            \(try steps(outline, isPlanned: true))
+            \(steps(outline, isPlanned: true))
             """
     }
 
-    private static func steps(_ outline: ApplicationOutline, isPlanned: Bool) throws(CommandFailure) -> String {
+    private static func steps(_ outline: ApplicationOutline, isPlanned: Bool) -> String {
         var text = ""
         var last: String?
         func add(_ id: String, _ kind: String, with: String, _ more: String..., extra: [String] = []) {
@@ -331,7 +335,7 @@ struct FirstPlan {
             add("dns", "dns.failover", with: parameters, "retry: {attempts: 7, backoff: 2s}")
         }
         if let page = outline.page {
-            let url = try JSONText.line(of: "{{target.endpoints.web}}\(page.path)")
+            let url = FlowYAML.quoted("{{target.endpoints.web}}\(page.path)")
             let retry: String = "\(startupRetry)   # five minutes for the application to start"
             add("verify", "http.verify", with: "url: \(url)", "timeout: 10s", retry)
         }
@@ -350,10 +354,10 @@ struct FirstPlan {
         return lines.isEmpty ? "" : "\ndrills:\n" + lines.map { "  \($0)\n" }.joined()
     }
 
-    private static func channels(_ outline: ApplicationOutline) throws(CommandFailure) -> String {
+    private static func channels(_ outline: ApplicationOutline) -> String {
         let webhook = AlertWebhook(url: outline.alerts ?? "https://alerts.example.com/holdfast", prefix: outline.prefix)
         let section =
-            "communications: {channels: {on-call: {uses: \(webhook.kind.rawValue), with: {\(try webhook.parameter)}}}}\n"
+            "communications: {channels: {on-call: \(webhook.channel)}}\n"
         return outline.alerts == nil ? "# Who is notified, by a POST to this URL:\n# \(section)" : section
     }
 }

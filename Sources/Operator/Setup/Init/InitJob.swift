@@ -104,7 +104,8 @@ package struct InitJob: Sendable {
             summary: "Monitor a plan that runs standalone",
             description: """
                 The plan keeps its commands and history, and from then on runs only through a cluster with one \
-                controller. That has no split-brain protection, and asks before every failover. One server is enough:
+                controller. That has no split-brain protection, and asks before every failover. For a single server, \
+                holdfast add-monitoring does all steps. Otherwise run holdfast deploy after this:
 
                 holdfast init acme --from shop.yaml --active 10.1.0.5
                 """,

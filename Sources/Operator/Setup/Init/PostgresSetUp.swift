@@ -11,6 +11,8 @@ struct PostgresSetUp: Hashable, Sendable {
     /// See ``ApplicationOutline/prefix``.
     private let prefix: String
     private let passwords: [String]
+    /// The name that plans have for it already.
+    var knownAs: String?
 
     /// Parses `15/main` or `15`.
     init(_ text: String, port: UInt16, prefix: String) throws(CommandFailure) {
@@ -37,10 +39,10 @@ struct PostgresSetUp: Hashable, Sendable {
     static let sourceLoginFile: String = "database-source.dsn"
 
     /// Its name in plans. Added applications use their own, because every host can have a cluster `main`.
-    var database: String { prefix.isEmpty ? name : String(prefix.dropLast()) }
+    var database: String { knownAs ?? (prefix.isEmpty ? name : String(prefix.dropLast())) }
 
     /// Its entry in agent.yaml on a host that only monitors the server.
-    var monitoring: AgentEntry { AgentEntry("databases", database, " {dsn_file: \(prefix)\(Self.loginFile)}") }
+    var monitoring: YAMLEntry { YAMLEntry("databases", database, " {dsn_file: \(prefix)\(Self.loginFile)}") }
 
     /// The connection string by which agents reach a server.
     func login(to host: String) -> String { login("holdfast", passwords[0], host) }
@@ -55,7 +57,7 @@ struct PostgresSetUp: Hashable, Sendable {
     func placeholder(_ name: String) -> String { Self.placeholder(name, prefix: prefix) }
 
     /// Its entry in agent.yaml on a server's own host.
-    func serving(_ application: ApplicationID, on host: HostAddress) -> AgentEntry {
+    func serving(_ application: ApplicationID, on host: HostAddress) -> YAMLEntry {
         let value: String = """
 
               dsn_file: \(prefix)\(Self.loginFile)
@@ -68,29 +70,26 @@ struct PostgresSetUp: Hashable, Sendable {
                 start: [systemctl, start, \(placeholder("UNIT"))]
                 source_dsn_file: \(prefix)\(Self.sourceLoginFile)
             """
-        return AgentEntry("databases", database, value)
+        return YAMLEntry("databases", database, value)
     }
 
-    /// The commands that write the connection strings on a server's own host.
-    func logins(following other: HostAddress) -> [String] {
+    /// The connection strings on a server's own host.
+    func logins(following other: HostAddress) -> [HostFile] {
         [
-            HostBundle.put(prefix + Self.loginFile, login(to: placeholder("SOCKET"))),
-            HostBundle.put(prefix + Self.sourceLoginFile, login("rejoin", passwords[1], other.description)),
+            HostFile(prefix + Self.loginFile, login(to: placeholder("SOCKET"))),
+            HostFile(prefix + Self.sourceLoginFile, login("rejoin", passwords[1], other.description)),
         ]
     }
 
     /// For the first host of a region.
-    func steps(in region: RegionHosts, of outline: ApplicationOutline, isPrimary: Bool) -> ServerSteps {
+    func server(in region: RegionHosts, of outline: ApplicationOutline, isPrimary: Bool) -> ServerSetUp {
         let other: HostAddress = (region == outline.active ? outline.standby : outline.active).first
-        let agents: String = region.hosts.dropFirst().map(\.description).joined(separator: " ")
-        let lines: [KeyValuePairs<String, String>] = [
-            [
-                "application": outline.application.rawValue, "version": "\(version)", "name": name, "port": "\(port)",
-                "role": isPrimary ? "primary" : "standby",
-            ],
-            ["here": region.first.description, "other": other.description, "agent_hosts": agents],
-            ["agent_password": passwords[0], "rejoin_password": passwords[1]],
+        let variables: [String: String] = [
+            "application": outline.application.rawValue, "version": "\(version)", "name": name, "port": "\(port)",
+            "role": isPrimary ? "primary" : "standby", "here": region.first.description, "other": other.description,
+            "agent_hosts": region.hosts.dropFirst().map(\.description).joined(separator: " "),
+            "agent_password": passwords[0], "rejoin_password": passwords[1], "prefix": prefix,
         ]
-        return ServerSteps(functions: .postgres, variables: lines + (prefix.isEmpty ? [] : [["prefix": prefix]]))
+        return ServerSetUp(kind: .postgres, variables: variables)
     }
 }

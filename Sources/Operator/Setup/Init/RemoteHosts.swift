@@ -18,6 +18,8 @@ struct RemoteHosts: Sendable {
         return answer.lines
     }
 
+    func attempt(_ script: String, on host: String) async -> HostAnswer { await environment.onHost(host, script) }
+
     /// A command's output, without ssh banners.
     func read(_ command: String, on host: String) async throws(CommandFailure) -> [String] {
         let lines: [String] = try await run("set -e\necho '<<<'\n\(command)\necho '>>>'", on: host)

@@ -21,12 +21,12 @@ struct SetUp: Codable, Hashable, Sendable {
     }
 
     let application: ApplicationID
-    let writePorts: [UInt16]
+    var writePorts: [UInt16]
     /// In the order in which to set them up.
     var hosts: [Host]
     /// The host of the PostgreSQL primary; `nil` where the plan has to be completed by hand.
-    let primary: String?
-    let hasDNS: Bool
+    var primary: String?
+    var hasDNS: Bool
     var standalone: Standalone?
     /// Of the first plan. These four are `nil` in directories of earlier releases.
     var fencing: Fencing?

@@ -112,8 +112,8 @@ struct KubernetesInit {
         let sections: String =
             region == outline.first.placement.witness?.region
             ? "" : layout.workload.agentSections(of: outline.first.application, in: region)
-        let addresses: String = try JSONText.line(
-            of: layout.regions.map { $0.id == region ? KubernetesLayout.localController : $0.address }
+        let addresses: String = FlowYAML.list(
+            layout.regions.map { $0.id == region ? KubernetesLayout.localController : $0.address }
         )
         try directory.write("controllers: \(addresses)\n\(sections)", to: directory.agentFile(region), .everyone)
         let controllers: [String] = outline.controllers.all.map {

@@ -2,7 +2,6 @@ import ArgumentParser
 import Client
 import Cryptography
 import Domain
-import FoundationEssentials
 import OperatorAPI
 
 /// `holdfast change-address`.
@@ -34,7 +33,7 @@ struct ChangeAddressCommand: RunnableCommand {
         let operatorFile: String? = options.cluster.connection.file(in: environment)
         job.report("checking the hosts")
         try await work.checkHosts()
-        let controllers: [String] = try job.directory.bundles().filter(\.hasController).map {
+        let controllers: [String] = try job.directory.hosts().filter(\.hasController).map {
             change.applied(to: $0.host)
         }
         if controllers == [change.new] {
@@ -75,7 +74,7 @@ private struct Readdressing {
 
     func checkHosts() async throws(CommandFailure) {
         let answer: [String] = try await job.run(steps.calling("show_addresses"), on: change.new)
-        let (name, known): (String, [String]) = (answer.first ?? "", try job.directory.bundles().map(\.host))
+        let (name, known): (String, [String]) = (answer.first ?? "", try job.directory.hosts().map(\.host))
         let isRepeated: Bool = answer.dropFirst().first == change.old && change.applied(to: name) == change.new
         let isKnownByName: Bool = InternetAddress(name) == nil && known.contains(name) && !known.contains(change.old)
         guard isRepeated || isKnownByName || name == change.old && known.contains(name) else {
@@ -109,13 +108,11 @@ private struct Readdressing {
 
     private func updateDirectory(_ operatorFile: String?) throws(CommandFailure) {
         let directory: ClusterDirectory = job.directory
-        for bundle in try directory.bundles() {
-            let path: String = directory.bundleFile(change.applied(to: bundle.host))
-            try TextFile.replace(path, with: change.applied(to: bundle.text), .ownerOnly)
-            guard bundle.host == change.old else { continue }
-            do { try FileManager.default.removeItem(atPath: bundle.path) } catch {
-                throw CommandFailure(.failed, "cannot remove \(bundle.path): \(error.systemReason)")
-            }
+        for var model in try directory.hosts() {
+            let name: String = model.host
+            model.changeText(by: change.applied)
+            try directory.save(model)
+            if model.host != name { try directory.remove(host: name) }
         }
         for file in directory.files(in: "agents") { try update(file, .ownerOnly) }
         for file in [directory.setUpFile, directory.operatorFile, operatorFile].compactMap(\.self) {
@@ -133,21 +130,18 @@ private struct Readdressing {
 
     /// Its etcd member keeps its data, and gets a certificate and a peer URL with the new address.
     func moveController() async throws(CommandFailure) {
-        var bundle = try StoredBundle(job.directory.bundleFile(change.new))
+        var model: HostModel = try job.directory.model(of: change.new)
         let others: [String] = try job.hosts().filter(\.hasController).map(\.host).filter { $0 != change.new }
-        if let settings = bundle.file("etcd.env"), let other = others.first,
-            let name = settings.firstMatch(of: /ETCD_NAME=(\S+)/)?.1,
-            let url = settings.firstMatch(of: /ETCD_INITIAL_ADVERTISE_PEER_URLS=(\S+)/)?.1
-        {
-            job.report("moving the etcd member \(name)")
-            let files: [(name: String, text: String)] = try job.directory.etcdCertificates(
-                of: ControllerID(name),
+        if let etcd = model.file(EtcdSettings.fileName).map(EtcdSettings.init), let other = others.first {
+            job.report("moving the etcd member \(etcd.name)")
+            let files: [HostFile] = try job.directory.etcdCertificates(
+                of: ControllerID(etcd.name),
                 names: AlternativeNames(addresses: [change.new]),
                 job.environment.now
             )
-            for (file, text) in files { bundle.replace(file, with: text) }
-            try bundle.save()
-            try await job.run(steps.calling("move_member", String(name), String(url)), on: other)
+            model.add(files, for: .controller)
+            try job.directory.save(model)
+            try await job.run(steps.calling("move_member", etcd.name, etcd.peerURL), on: other)
             var restart: [String] = ["folder=/etc/holdfast", "unlink_etcd_certificate"]
             restart += files.map { HostScript.command(["rewrite", $0.name, "cat"], reading: $0.text, of: $0.name) }
             restart += [HostScript.makeEtcdRenewable.text, "systemctl restart holdfast-etcd"]

@@ -56,14 +56,33 @@ struct Maintenance: Sendable {
         _ output: OutputOptions,
         _ environment: CommandEnvironment
     ) throws(CommandFailure) {
-        (self.command, self.environment) = ("holdfast \(command): ", environment)
-        (reason, skipped, isText) = (self.command + options.reason.reason, skipping, output.output == .text)
-        directory = options.place.directory
+        try self.init(
+            command,
+            options.place.directory,
+            options.connection,
+            options.reason,
+            output,
+            environment,
+            skipping: skipping
+        )
+    }
+
+    init(
+        _ command: String,
+        _ directory: ClusterDirectory,
+        _ connection: ConnectionOptions,
+        _ reason: ReasonOptions,
+        _ output: OutputOptions,
+        _ environment: CommandEnvironment,
+        skipping: [String] = []
+    ) throws(CommandFailure) {
+        (self.command, self.environment, self.directory) = ("holdfast \(command): ", environment, directory)
+        (self.reason, skipped, isText) = (self.command + reason.reason, skipping, output.output == .text)
         try directory.requireOwnHosts()
-        try directory.requireTrust(options.connection, environment)
-        cluster = try options.connection.cluster(in: environment)
+        try directory.requireTrust(connection, environment)
+        cluster = try connection.cluster(in: environment)
         remote = RemoteHosts(environment)
-        let known: [String] = try directory.bundles().map(\.host)
+        let known: [String] = try directory.hosts().map(\.host)
         guard !known.isEmpty else {
             throw CommandFailure(.failed, "\(directory.path)/hosts has no bundles, so the cluster has no known hosts")
         }
@@ -76,9 +95,9 @@ struct Maintenance: Sendable {
 
     // MARK: Hosts
 
-    /// The bundles of the hosts to work on.
-    func hosts() throws(CommandFailure) -> [StoredBundle] {
-        try directory.bundles().filter { !skipped.contains($0.host) }
+    /// The hosts to work on.
+    func hosts() throws(CommandFailure) -> [HostModel] {
+        try directory.hosts().filter { !skipped.contains($0.host) }
     }
 
     /// Runs a script in /etc/holdfast, with ``HostScript/maintenance``, and returns its output.
@@ -159,9 +178,4 @@ struct Maintenance: Sendable {
         _ = try await cluster.send(.resume(application: application, reason: reason))
         try await cluster.awaitFences(of: application, paused: false, in: environment)
     }
-}
-
-extension StoredBundle {
-    var hasAgent: Bool { file("agent.crt") != nil }
-    var hasController: Bool { file("controller.crt") != nil }
 }

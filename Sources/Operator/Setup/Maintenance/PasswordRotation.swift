@@ -7,8 +7,8 @@ import Domain
 /// No step needs the old passwords, so a second run repairs an interrupted one.
 struct PasswordRotation {
     private let application: ApplicationID
-    /// The bundles of its servers' hosts.
-    private let servers: [StoredBundle]
+    /// The hosts of its servers.
+    private let servers: [String]
     /// What the names of its files begin with: nothing for the first application of a cluster.
     private let prefix: String
     private let agentPassword: String = PostgresSetUp.newPassword()
@@ -18,27 +18,21 @@ struct PasswordRotation {
     static func all(of only: ApplicationID?, in directory: ClusterDirectory) throws(CommandFailure)
         -> [PasswordRotation]
     {
-        var servers: [ApplicationID: [StoredBundle]] = [:]
-        for bundle in try directory.bundles() {
-            for name in Set(bundle.text.matches(of: settings).map(\.2)) {
-                servers[ApplicationID(name), default: []].append(bundle)
+        var servers: [ApplicationID: (hosts: [String], prefix: String)] = [:]
+        for model in try directory.hosts() {
+            for server in model.servers
+            where server.kind == .postgres && server.application == only ?? server.application {
+                servers[server.application, default: ([], server.prefix)].hosts.append(model.host)
             }
         }
-        let chosen: [PasswordRotation] = servers.filter { only == nil || $0.key == only }.sorted { $0.key < $1.key }.map
-        { name, bundles in
-            let isAdded: Bool = bundles.contains { $0.file("\(name).\(login)") != nil }
-            return PasswordRotation(application: name, servers: bundles, prefix: isAdded ? "\(name)." : "")
+        let chosen: [PasswordRotation] = servers.sorted { $0.key < $1.key }.map {
+            PasswordRotation(application: $0.key, servers: $0.value.hosts, prefix: $0.value.prefix)
         }
         guard chosen.isEmpty else { return chosen }
         throw CommandFailure(
             .usage,
             "no bundle in \(directory.path)/hosts sets up PostgreSQL\(only.map { " for \($0)" } ?? ""): change the passwords with ALTER ROLE, and in the agents' dsn files"
         )
-    }
-
-    /// A server's settings in a bundle: all that precedes the passwords, and the application.
-    private static var settings: Regex<(Substring, Substring, Substring)> {
-        /(application=(\S+) version=.*\n.*\n *)agent_password=\S+ rejoin_password=\S+/
     }
 
     private static let login: String = PostgresSetUp.loginFile
@@ -56,11 +50,11 @@ struct PasswordRotation {
     func run(_ job: Maintenance) async throws(CommandFailure) {
         job.report("checking the hosts of \(application)")
         let hosts: [String] = try job.hosts().filter(\.hasAgent).map(\.host)
-        let present: [StoredBundle] = servers.filter { hosts.contains($0.host) }
+        let present: [String] = servers.filter(hosts.contains)
         for host in hosts { try await job.run(":", on: host) }
-        let primary: String = try await primary(among: present.map(\.host), job)
+        let primary: String = try await primary(among: present, job)
         var standbys: [String] = []
-        for server in present where try await isStreaming(server.host, job) { standbys.append(server.host) }
+        for server in present where try await isStreaming(server, job) { standbys.append(server) }
         try await job.whilePaused(application) { () async throws(CommandFailure) in
             job.report("changing the passwords on \(primary)")
             // After an interrupted run, a synchronous standby may be unable to log in and confirm.
@@ -71,9 +65,9 @@ struct PasswordRotation {
             try await job.run(steps.running(asking(statements)), on: primary)
             try store(in: job.directory)
             for server in present {
-                try await job.run(steps.running(fileUpdate + serverUpdate(server)), on: server.host)
+                try await job.run(steps.running(fileUpdate + serverUpdate), on: server)
             }
-            for host in hosts where !present.contains(where: { $0.host == host }) {
+            for host in hosts where !present.contains(host) {
                 try await job.run(steps.running(fileUpdate), on: host)
             }
             for host in standbys {
@@ -108,34 +102,33 @@ struct PasswordRotation {
 
     private var fileUpdate: [String] { files.map { HostScript.command(["set_password", $0.name, $0.password]) } }
 
-    /// The bundle's own `mark` tells it later that this server is prepared, and depends on the password.
-    private func serverUpdate(_ bundle: StoredBundle) -> [String] {
+    /// The mark tells a bundle later that this server is prepared, and depends on the password.
+    private var serverUpdate: [String] {
         let statements: String = #"""
             SELECT format('ALTER SYSTEM SET primary_conninfo = %L',
                 regexp_replace(setting, ' *\mpassword *= *(''([^''\\]|\\.)*''|\S+)', '', 'g') || ' password=\#(rejoinPassword)')
             FROM pg_settings WHERE name = 'primary_conninfo' AND setting ~ '\muser *= *''?rejoin\M' \gexec
             SELECT pg_reload_conf()
             """#
-        let marking: [String]? = bundle.text.split(separator: "\n").first { $0.hasPrefix("mark() {") }.map {
-            [String($0), HostScript.command(["update_mark", prefix + PostgresSetUp.markName, rejoinPassword])]
-        }
-        return asking(statements) + (marking ?? [])
+        return asking(statements) + [
+            HostScript.command(["update_mark", prefix + PostgresSetUp.markName, rejoinPassword])
+        ]
     }
 
     func store(in directory: ClusterDirectory) throws(CommandFailure) {
         var replaced: Set<Substring> = []
-        var bundles: [StoredBundle] = try directory.bundles()
-        for index in bundles.indices {
+        var models: [HostModel] = try directory.hosts()
+        for index in models.indices {
             for (name, password) in files {
-                guard let text = bundles[index].file(name), let old = text.firstMatch(of: /password=\S+/)?.0 else {
+                guard let text = models[index].file(name), let old = text.firstMatch(of: /password=\S+/)?.0 else {
                     continue
                 }
                 replaced.insert(old)
-                bundles[index].replace(name, with: text.replacing(old, with: "password=\(password)"))
+                models[index].replace(name, with: text.replacing(old, with: "password=\(password)"))
             }
-            bundles[index].text.replace(Self.settings) {
-                $0.2 == application.rawValue
-                    ? "\($0.1)agent_password=\(agentPassword) rejoin_password=\(rejoinPassword)" : $0.0
+            for (place, server) in models[index].servers.enumerated() where server.application == application {
+                models[index].servers[place].variables["agent_password"] = agentPassword
+                models[index].servers[place].variables["rejoin_password"] = rejoinPassword
             }
         }
         // The logins of hosts that are added later.
@@ -144,6 +137,6 @@ struct PasswordRotation {
             guard let old = text.firstMatch(of: /password=\S+/)?.0, replaced.contains(old) else { continue }
             try TextFile.replace(file, with: text.replacing(old, with: "password=\(agentPassword)"), .ownerOnly)
         }
-        for bundle in bundles { try bundle.save() }
+        for model in models { try directory.save(model) }
     }
 }

@@ -1,5 +1,6 @@
 import Client
 import Domain
+import FoundationEssentials
 
 /// The new contents of a file in /etc/holdfast that is the same on all hosts that have it.
 struct SecretFile {
@@ -25,7 +26,6 @@ struct SecretFile {
                 "\(name) differs between hosts: use holdfast rotate-secret postgres --reason WHY"
             )
         }
-        // Bundles are edited line by line.
         let read: String = try TextFile.read(path).replacing("\r\n", with: "\n")
         guard read.contains(where: { !$0.isWhitespace }) else {
             throw CommandFailure(.usage, "\(path) is empty: put the new secret into it")
@@ -44,8 +44,8 @@ struct SecretFile {
 
     /// A host that has the file.
     private struct Holder {
-        /// The options of install(1) for its mode, owner and group.
-        let access: String
+        /// Its mode, and its `USER:GROUP`.
+        let access: [String]
         /// Of its contents; `nil` if it has the new secret already.
         let digest: String?
         let needsRestart: Bool
@@ -87,10 +87,10 @@ struct SecretFile {
             }
             if holder.needsRestart { try await job.restartController(on: host) }
         }
-        for var bundle in try job.directory.bundles() {
-            store(in: &bundle, access: holders[bundle.host]?.access)
-            ClusterArchiving.replace(options, in: &bundle)
-            try bundle.save()
+        for var model in try job.directory.hosts() {
+            store(in: &model, access: holders[model.host]?.access)
+            ClusterArchiving.replace(options, in: &model)
+            try job.directory.save(model)
         }
     }
 
@@ -103,7 +103,7 @@ struct SecretFile {
             }
             holders[host] = values("access").first.map {
                 Holder(
-                    access: $0,
+                    access: $0.fields(separatedBy: " "),
                     digest: values("digest").first,
                     needsRestart: !values("restart").isEmpty,
                     archives: !values("archives").isEmpty
@@ -121,12 +121,9 @@ struct SecretFile {
     }
 
     /// A file that was put on the host by other means joins its bundle.
-    private func store(in bundle: inout StoredBundle, access: String?) {
-        guard bundle.file(name) == nil, let access else { return bundle.replace(name, with: text) }
-        let start: String = bundle.hasController ? "start holdfast-controller" : ClusterDirectory.startAgent
-        let options: String = access.split(separator: " ").map { ShellText.word(String($0)) }.joined(separator: " ")
-        let command: String =
-            "install \(options) /dev/stdin \"$folder/\(name)\" <<'end of \(name)'\n\(text)end of \(name)"
-        bundle.text.replace("  \(start)\n", with: "  \(command)\n        \(start)\n", maxReplacements: 1)
+    private func store(in model: inout HostModel, access: [String]?) {
+        guard model.file(name) == nil, let mode = access?.first else { return model.replace(name, with: text) }
+        let file = HostFile(name, copying: Data(text.utf8), mode: mode, owner: access?.last)
+        model.add([file], for: model.hasController ? .controller : .agent)
     }
 }

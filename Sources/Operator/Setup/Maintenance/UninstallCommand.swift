@@ -51,7 +51,7 @@ struct UninstallCommand: RunnableCommand {
         let isStopped: Bool = TextFile.exists(progress) ? (try? await job.cluster.ask(.status)) == nil : false
         let applications: [String] =
             isStopped ? try TextFile.read(progress).split(separator: "\n").map(String.init) : try await fences(job)
-        let hosts: [StoredBundle] = try job.hosts()
+        let hosts: [HostModel] = try job.hosts()
 
         job.report("checking the hosts")
         for bundle in hosts {
@@ -95,7 +95,7 @@ struct UninstallCommand: RunnableCommand {
         return Set(fenced + status.applications.map(\.application)).map(\.rawValue).sorted()
     }
 
-    private func remove(_ applications: [String], from hosts: [StoredBundle], _ job: Maintenance)
+    private func remove(_ applications: [String], from hosts: [HostModel], _ job: Maintenance)
         async throws(CommandFailure)
     {
         job.report("stopping the controllers")

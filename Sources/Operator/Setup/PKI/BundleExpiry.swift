@@ -19,7 +19,7 @@ extension ClusterDirectory {
     func bundleWarnings(_ times: TimeText) -> [String] {
         if let layout = (try? setUp())?.kubernetes { return secretWarnings(layout, times) }
         var due: [String: (hosts: [String], end: Timestamp)] = [:]
-        for bundle in (try? bundles()) ?? [] {
+        for bundle in (try? hosts()) ?? [] {
             guard let end = bundle.expiry, end < times.now + CertificateLifetime.warning,
                 let region = region(of: bundle)
             else { continue }
@@ -47,16 +47,10 @@ extension ClusterDirectory {
         ]
     }
 
-    private func region(of bundle: StoredBundle) -> String? {
-        if let pem = bundle.file("agent.crt"), case .agent(let region, _)? = try? holder(of: pem, in: bundle.path) {
+    private func region(of bundle: HostModel) -> String? {
+        if let pem = bundle.file("agent.crt"), case .agent(let region, _)? = try? holder(of: pem, in: bundle.host) {
             return region.rawValue
         }
         return bundle.file("controller.yaml")?.firstMatch(of: /(?m)^region: *["']?([\w.-]+)/).map { String($0.1) }
-    }
-}
-
-extension StoredBundle {
-    var expiry: Timestamp? {
-        ["agent.crt", "controller.crt"].compactMap(file).compactMap { try? Certificate(pem: $0).notAfter }.min()
     }
 }

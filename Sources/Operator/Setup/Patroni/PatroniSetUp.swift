@@ -66,7 +66,7 @@ struct PatroniSetUp: Hashable, Sendable {
     var exemptions: String { ", standbys: [\(placeholder("STANDBYS"))], local_ports: [\(placeholder("LOCAL"))]" }
 
     /// Its entry in agent.yaml on a member's host.
-    func entry(of member: PatroniCluster.Member, in region: RegionHosts, _ application: ApplicationID) -> AgentEntry {
+    func entry(of member: PatroniCluster.Member, in region: RegionHosts, _ application: ApplicationID) -> YAMLEntry {
         let source: PatroniCluster = source(of: region)
         let slot: String = standby.leader.survey.slot ?? "holdfast_standby"
         let place: [String] =
@@ -81,28 +81,22 @@ struct PatroniSetUp: Hashable, Sendable {
                 user: \(FlowYAML.quoted(member.survey.user))
                 source: \(FlowYAML.mapping(adding: place))
             """
-        return AgentEntry("databases", database, value)
+        return YAMLEntry("databases", database, value)
     }
 
-    func steps(on member: PatroniCluster.Member, in region: RegionHosts, _ application: ApplicationID) -> ServerSteps {
+    func server(on member: PatroniCluster.Member, in region: RegionHosts, _ application: ApplicationID) -> ServerSetUp {
         let source: PatroniCluster = source(of: region)
         // A server may connect from another address than the one that it is reached at.
         let peers: [String] = members.filter { $0 != member }.flatMap { [$0.host.description, $0.entry?.host] }
             .compactMap(\.self).unique
         let survey: PatroniSurvey = member.survey
-        let variables: [KeyValuePairs<String, String>] = [
-            [
-                "application": application.rawValue, "config": survey.config, "patroni_user": survey.user,
-                "programs": survey.programs, "port": "\(cluster(in: region).port)",
-                "uses_tcp": survey.usesTCP ? "yes" : "",
-            ],
-            [
-                "peers": peers.joined(separator: " "), "sources": source.addresses.joined(separator: " "),
-                "source_port": "\(source.port)",
-            ],
-            ["agent_password": password, "prefix": prefix],
+        let variables: [String: String] = [
+            "application": application.rawValue, "config": survey.config, "patroni_user": survey.user,
+            "programs": survey.programs, "port": "\(cluster(in: region).port)", "uses_tcp": survey.usesTCP ? "yes" : "",
+            "peers": peers.joined(separator: " "), "sources": source.addresses.joined(separator: " "),
+            "source_port": "\(source.port)", "agent_password": password, "prefix": prefix,
         ]
-        return ServerSteps(functions: .patroni, variables: variables)
+        return ServerSetUp(kind: .patroni, variables: variables)
     }
 
     /// What `init` says it has found.

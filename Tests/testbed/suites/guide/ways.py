@@ -71,6 +71,8 @@ WAYS = {
     "holdfast approve shop-3-rent-1": "at_manual_step; {}",
     "holdfast control-plane backup verify": "[ -e holdfast.backup ] || holdfast control-plane backup holdfast.backup; {}; rm holdfast.backup",
     "holdfast console": "timeout --preserve-status 3 {}",
+    # The laboratory has no backups.
+    "holdfast drill": "{} || [ $? = 2 ]",
     "holdfast drill due": "{} || [ $? = 1 ]",
     "holdfast drill run": "free; wait_for {}",
     "holdfast executions abort": "stuck; {}",
@@ -103,7 +105,7 @@ WAYS_WITH_FAULTS = {
     "holdfast failover shop --source-stopped": "powered_off us-east-1; office {}",
 }
 
-#: Each continues from the previous one's files, so `deploy/dev/suite operations tutorials` runs them, on hosts with systemd.
+#: `deploy/dev/suite operations tutorials` runs them on hosts with systemd, and `deploy/end-to-end --standalone` runs restore-drill.
 TUTORIALS = [f"deploy/guide/start/{name}.md" for name in ("backups", "restore-drill", "monitor", "failover")]
 
 KUBERNETES = "deploy/kubernetes does it, on three clusters"
@@ -159,6 +161,9 @@ NOT_RUN = {
     "holdfast backup": EVERYDAY,
     "holdfast restore": EVERYDAY,
     "holdfast undo": EVERYDAY,
+    "holdfast discard": EVERYDAY,
+    "holdfast expire": EVERYDAY,
+    "holdfast render-bundles": "deploy/dev/suite operations does it, on hosts with systemd",
     "holdfast agent": STANDALONE,
     "holdfast console shop.yaml": STANDALONE,
     "holdfast drill run shop.yaml": STANDALONE,

@@ -3,8 +3,7 @@
   deploy/dev/suite operations                          every scenario but the tutorials, in sequence
   deploy/dev/suite operations SCENARIO                 one of maintenance, upgrade, changes (addresses and secrets), two-applications, uninstall,
                                                        backups, standalone-backups and dumps
-  deploy/dev/suite operations tutorials                the guide's four tutorials for such hosts; REWRITE=1 captures the output that they show
-  deploy/dev/suite operations backups-tutorial         only start/backups.md
+  deploy/dev/suite operations tutorials                the guide's tutorials that grow one server; REWRITE=1 captures the output that they show
   deploy/dev/suite operations --binaries DIRECTORY …   uses prebuilt binaries
 
 A scenario has its own namespaces, and leaves this host unchanged. Failure logs are kept in .build/operations.
@@ -46,8 +45,6 @@ def main() -> int:
     if not options.binaries:
         return NEEDS_PROGRAMS
     names: list[str] = [options.scenario] if options.scenario else [name for name in SCENARIOS if name not in TUTORIALS]
-    if options.scenario == "tutorials":
-        names = list(TUTORIALS)
     failed = [name for name in names if not passes(options.binaries, name)]
     if failed:
         print(f"deploy/dev/suite operations: failed: {', '.join(failed)}; the logs are in {LOGS}", file=sys.stderr)

@@ -3,8 +3,8 @@ import Domain
 import PlanFile
 import YAML
 
-/// One definition in a section of agent.yaml, such as a fence.
-struct AgentEntry {
+/// One definition in a section of agent.yaml or of a plan, such as a fence.
+struct YAMLEntry: Hashable, Sendable {
     let section: String
     let key: String
     /// With the key, and not indented.
@@ -15,16 +15,26 @@ struct AgentEntry {
         (self.section, self.key) = (section, key)
         lines = "\(YAMLScalar.text(key)):\(value)".split(separator: "\n").map(String.init)
     }
+
+    init(_ section: String, _ key: String, lines: [String]) {
+        (self.section, self.key, self.lines) = (section, key, lines)
+    }
+
+    init(_ section: String, _ key: String, holding value: Tree) {
+        var table: Tree = .table
+        table[key] = value
+        self.init(section, key, lines: Array(table.yaml.fields(separatedBy: "\n").dropLast()))
+    }
 }
 
-/// An agent.yaml that operators may have edited. Changes keep all other lines, comments included.
-struct AgentDocument {
+/// An agent.yaml or a plan that operators may have edited. Changes keep all other lines, comments included.
+struct YAMLDocument {
     private(set) var tree: Tree
     private var lines: [String]
     /// Where it is, for errors.
     let place: String
 
-    static let path: String = "/etc/holdfast/agent.yaml"
+    static let agentFile: String = "/etc/holdfast/agent.yaml"
 
     init(_ text: String, at place: String) throws(CommandFailure) {
         self.place = place
@@ -33,17 +43,17 @@ struct AgentDocument {
         tree = try Self.parse(lines, place)
     }
 
-    /// The file that a host has now.
+    /// The agent.yaml that a host has now.
     init(on host: String, _ remote: RemoteHosts) async throws(CommandFailure) {
-        let lines: [String] = try await remote.read("cat \(Self.path); echo", on: host)
-        try self.init(lines.joined(separator: "\n"), at: "\(host):\(Self.path)")
+        let lines: [String] = try await remote.read("cat \(Self.agentFile); echo", on: host)
+        try self.init(lines.joined(separator: "\n"), at: "\(host):\(Self.agentFile)")
     }
 
     var text: String { lines.map { $0 + "\n" }.joined() }
 
     func entries(_ section: String) -> [Tree.Entry] { tree[section]?.entries ?? [] }
 
-    mutating func add(_ entry: AgentEntry) throws(CommandFailure) {
+    mutating func add(_ entry: YAMLEntry) throws(CommandFailure) {
         guard tree[entry.section]?[entry.key] == nil else {
             throw CommandFailure(
                 .refused,
@@ -68,6 +78,29 @@ struct AgentDocument {
         // An agent with a database server has to state that it has no fences.
         let isKept: Bool = name == "fences"
         try replace(span(of: name, in: tree), with: isKept ? ["fences: {}"] : [], making: name, isKept ? section : nil)
+    }
+
+    /// One of a section's entries, with its comments. The section must be in block style.
+    func entry(_ key: String, of section: String) -> YAMLEntry {
+        let own: ArraySlice<String> = lines[span(of: key, in: tree[section] ?? .table)]
+        let indent: Int = own.first?.prefix { $0 == " " }.count ?? 0
+        return YAMLEntry(
+            section,
+            key,
+            lines: own.map { String($0.dropFirst(min(indent, $0.prefix { $0 == " " }.count))) }
+        )
+    }
+
+    /// Replaces a whole section, and the comments in it. `nil` removes it.
+    mutating func set(_ name: String, to section: Tree?) throws(CommandFailure) {
+        guard section?.yaml != tree[name]?.yaml || section?.text != tree[name]?.text else { return }
+        let new: [String] = section.map { YAMLEntry("", name, holding: $0).lines } ?? []
+        try replace(
+            span(of: name, in: tree),
+            with: new,
+            making: name,
+            section == nil ? nil : Self.parse(new, place)[name]
+        )
     }
 
     /// The call of `stage` in ``HostScript/applications``, which writes it next to the host's agent.yaml and checks it.
