@@ -51,7 +51,12 @@ package struct DirectorySwitch: Sendable {
     package func switchOver(to copy: String) async throws(PortError) {
         guard production.identity != copy else { return try await production.parent.sync() }
         if let defect = production.exchangeDefect { throw PortError(.rejected, defect) }
-        if restored.identity == copy { try await restored.move(to: kept) }
+        if restored.identity == copy {
+            if production.appending(".holdfast").exists {
+                try await ReplicaTree.copyMarkers(from: production, to: restored)
+            }
+            try await restored.move(to: kept)
+        }
         guard kept.identity == copy else {
             throw PortError(
                 .rejected,

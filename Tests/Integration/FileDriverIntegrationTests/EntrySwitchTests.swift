@@ -38,6 +38,15 @@ struct EntrySwitchTests {
         }
     }
 
+    @Test func aRestoredDirectoryIsStillTheReplicatedOne() async throws {
+        try FileManager.default.createDirectory(
+            atPath: scratch.file("live/.holdfast/lineage-7"),
+            withIntermediateDirectories: true
+        )
+        try await change.places.switchOver(to: try #require(change.places.restored.identity))
+        #expect(try ReplicaTree(scratch.file("live")).isMarked(7) && scratch.text("live/a/note") == "old")
+    }
+
     @Test func anUndoWithoutItsOriginalRemovesNothing() async throws {
         try scratch.write("live/a/note", "new")
         unlink(try #require(try await change.switchOver(to: restored)).path)

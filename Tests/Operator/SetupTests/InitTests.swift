@@ -235,7 +235,7 @@ struct InitTests {
         let after = try files(bench.path("acme"))
         let agent = "agent-us-east-1-10.1.0.7"
         #expect(
-            Set(after.keys).subtracting(before.keys).filter { !$0.hasPrefix("hosts.d/10.1.0.7/") } == [
+            Set(after.keys.filter { before[$0] == nil && !$0.hasPrefix("hosts.d/10.1.0.7/") }) == [
                 "hosts/10.1.0.7", "pki/issued/\(agent).crt", "pki/issued/\(agent).key",
             ]
         )

@@ -46,6 +46,19 @@ struct ReplicaTree: Sendable {
     /// It blocks for as long as the disk does.
     func isMarked(_ lineage: UInt64) -> Bool { access("\(path)/\(Self.marker(lineage))", F_OK) == 0 }
 
+    /// A backup from before the directory was replicated lacks its marker, and replication would halt after its restore.
+    static func copyMarkers(from production: Directory, to copy: Directory) async throws(PortError) {
+        let script: String = #"""
+            if [ ! -d "$2" ] || [ -L "$2/.holdfast" ]; then exit 0; fi
+            for marker in "$1"/.holdfast/lineage-*; do
+                [ -d "$marker" ] || continue
+                mkdir -p -m 700 "$2/.holdfast" "$2/.holdfast/${marker##*/}"
+                chown -h --reference="$marker" "$2/.holdfast" "$2/.holdfast/${marker##*/}"
+            done
+            """#
+        try await BackupTool.run("sh", "-ec", script, "sh", production.path, copy.path)
+    }
+
     func mark(_ lineage: UInt64) async throws(PortError) {
         try await run(#"umask 077; mkdir -p "$1"; sync . .holdfast"#, [Self.marker(lineage)])
     }

@@ -81,6 +81,12 @@ struct RestoredAccess: Sendable {
             let query: String = "SELECT \(RoleScript.beginning().sqlLiteral); \(RoleScript.rolesAndLogins)"
             try await session.run(generatedBy: query, on: live)
         }
+        // Agents and standbys need them, and may have been set up after the backup.
+        if let grants = try? await live.using("postgres").texts(RoleScript.builtInFunctionGrants), !grants.isEmpty,
+            try await session.openDatabases().contains("postgres")
+        {
+            try await session.using("postgres").run("BEGIN READ WRITE; \(grants.joined(separator: "\n")) COMMIT")
+        }
         state.hasLiveRoles = true
         let rotated: [String] = changed.filter { old[$0] != nil }
         if !rotated.isEmpty { copy.print("these roles keep their current passwords: \(MissingData.list(rotated))") }

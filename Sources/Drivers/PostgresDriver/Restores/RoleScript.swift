@@ -11,6 +11,13 @@ enum RoleScript {
         SELECT 'COMMIT;';
         """#
 
+    /// A query for the statements that give logins their privileges on PostgreSQL's own functions.
+    static let builtInFunctionGrants: String = """
+        SELECT format('GRANT EXECUTE ON FUNCTION pg_catalog.%I(%s) TO %I;', proname, pg_get_function_identity_arguments(p.oid), rolname)
+        FROM pg_proc p, aclexplode(proacl) JOIN pg_roles r ON r.oid = grantee
+        WHERE p.oid < 16384 AND pronamespace = 'pg_catalog'::regnamespace AND rolcanlogin AND NOT rolsuper
+        """
+
     /// The roles in the copy of a `pg_dump` file are placeholders: they have nothing but a name.
     static func beginning(overPlaceholders: Bool = false) -> String {
         let known: String = "SELECT rolname FROM pg_roles\(overPlaceholders ? " WHERE rolname ~ '^pg_'" : "")"

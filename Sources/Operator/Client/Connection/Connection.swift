@@ -111,7 +111,7 @@ package struct ConnectionSettings: Hashable, Sendable {
         if controllers.isEmpty, TextFile.exists(StandalonePaths.defaultStateDirectory) {
             throw CommandFailure(
                 .usage,
-                "no cluster is configured; a standalone plan works with run, ready, drill, recovery-points, executions and report: see holdfast run --help"
+                "no cluster is configured; if this command also works standalone, name the plan with --plan"
             )
         }
         guard !controllers.isEmpty else { throw Self.missing("--controller", "controllers") }

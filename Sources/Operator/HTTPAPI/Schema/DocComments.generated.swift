@@ -807,7 +807,7 @@ extension DocComments {
         PlannedRestoreView.replacesProduction Whether the restored copy replaces the production data.
         PlannedRestoreView.skipped The backups that are nearer to the target but are not restored, oldest first; absent if there are none.
         PlannedRestoreView.doubt Why the backup that it starts from is suspect; absent if it is not.
-        PlannedRestoreView.part The only file or table that it restores, as `file:PATH` or `table:NAME`; absent for everything.
+        PlannedRestoreView.part The only part that it restores, as `file:PATH`, `table:NAME` or `service:NAME`; absent for everything.
         PreparedStep A step of a planned move that ran before the source region was fenced.
         PreparedStep.endedAt When it ended.
         PreparedStep.Ending How it ended; each case lets dependent steps proceed.

@@ -26,6 +26,9 @@ struct LocalMachine: StandaloneHost {
         do throws(PortError) {
             _ = try CommandsFile(paths, of: plan).capabilities(in: region)
             try paths.prepareState()
+            // By it, commands find the plan before its first run.
+            let pointer: String = "\(paths.state)/\(StandalonePaths.planPointer)"
+            if !Client.TextFile.exists(pointer) { try DurableFile.update(pointer, to: paths.planName) }
         } catch {
             throw CommandFailure(.failed, error.message)
         }

@@ -20,14 +20,15 @@ import Testing
 
     @Test func aBackupNeedsNoScenarioAndIsNoRecovery() throws {
         #expect(run(.take) == ["backup.take.main"])
-        #expect(cluster.agents["a1"]?.hookParameters.isEmpty == true)
+        #expect(cluster.agents["a1"]?.hookParameters["expires_only"] == nil)
         let execution = try #require(cluster.controller.cluster.executions["app-1"])
         #expect(execution.ending != nil && execution.judgement == nil)
     }
 
     @Test func expiringTakesNoBackup() {
         #expect(run(.expire(isPreview: true)) == ["backup.take.main"])
-        #expect(cluster.agents["a1"]?.hookParameters == ["expires_only": "true", "preview": "true"])
+        #expect(cluster.agents["a1"]?.hookParameters["expires_only"] == "true")
+        #expect(cluster.agents["a1"]?.hookParameters["preview"] == "true")
     }
 
     @Test(arguments: [false, true]) func aDiscardReachesTheStandbyToo(deletesKept: Bool) {

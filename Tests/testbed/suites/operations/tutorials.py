@@ -1,5 +1,6 @@
 """The guide's tutorials in which one server gets backups, then monitoring, and then a standby."""
 
+import re
 from collections.abc import Callable
 
 from testbed.hosts.systemd import Machine
@@ -25,8 +26,8 @@ def orders(cluster: ShopCluster, host: Machine) -> str:
 
 
 def a_chosen_moment_is_restored(cluster: ShopCluster) -> None:
-    cluster.power_on(["shop"])
     mount_storage(cluster)
+    cluster.power_on(["shop"])
     for host in cluster.serving:
         cluster.servers.on(host).start()
         host.write("/etc/systemd/system/web.service", WEB_SERVER)
@@ -80,12 +81,13 @@ def the_backups_still_restore_in_the_other_region(cluster: ShopCluster) -> None:
     cluster.desk.do("holdfast switchover shop --reason trial")
     cluster.wait_until_ready()
     wait_for("a backup there", lambda: cluster.desk.type("holdfast backup").code == DONE)
-    backup: str = cluster.desk.do("holdfast expire --dry-run").split("keep")[1].split()[0]
+    # The first backup has neither the roles nor the settings that the standby needs.
+    backup: str = min(re.findall(r"keep +(\S+)", cluster.desk.do("holdfast expire --dry-run")))
     cluster.servers.sql(cluster.away, "DELETE FROM orders", "shop")
     restore: str = f"holdfast restore --to {backup}"
     wait_for("the check to list it", lambda: cluster.desk.type(f"{restore} --dry-run").code == DONE)
-    cluster.desk.do(restore)
-    wait_for("both regions to have the orders", lambda: {orders(cluster, host) for host in cluster.serving} == {"1500"})
+    expect("with failures" not in cluster.desk.do(restore), "the standby follows the restore")
+    wait_for("both regions to have the orders", lambda: {orders(cluster, host) for host in cluster.serving} == {"1000"})
     cluster.desk.type("holdfast discard").must_be(DONE, "stays without --delete-kept")
     cluster.desk.type("holdfast discard --delete-kept").must_be(DONE, "deleted: ")
     expect("copy" not in cluster.desk.do("holdfast discard --delete-kept --dry-run"), "nothing is left")
