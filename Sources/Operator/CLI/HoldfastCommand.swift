@@ -85,7 +85,7 @@ extension HoldfastCommand {
         "switchover": "Move it between healthy regions",
         "failback": "Move it back to its home region",
         "run": "Run any scenario of a plan",
-        "recover": "Rebuild a Compose application on a blank server",
+        "recover": "Rebuild a lost server from its recovery sheet",
         "approve": "Answer yes to a runbook's question",
         "reject": "Answer no",
         "incidents": "List, acknowledge or resolve incidents",
@@ -109,9 +109,8 @@ extension HoldfastCommand {
             \(configuration.abstract)
 
             GET STARTED:
-              holdfast init                       Set up a cluster, then: holdfast check
-              holdfast init --repository REPO     Back up a database or a Compose project
-              holdfast restore --to TIME          Restore it
+              holdfast init              Back up this server, or set up a cluster
+              holdfast add-monitoring    Then monitor it; add-standby adds failover
 
             USAGE: holdfast COMMAND [OPTIONS] | holdfast help COMMAND | holdfast --version
 

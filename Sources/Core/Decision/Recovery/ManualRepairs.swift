@@ -138,8 +138,12 @@ extension Recovery {
         guard header.epoch == state.assignment.epoch else {
             return answer(request, .refused, "\(header.application) has moved since \(id); restore it again instead")
         }
+        if let undoing = completeUndo(of: id) {
+            let remedy: String = "to undo an earlier restore, name it: holdfast executions undo ID"
+            return answer(request, .refused, "\(undoing) has undone \(id) already; \(remedy)")
+        }
         if let later = laterSwitch(than: execution) {
-            return answer(request, .refused, "\(later) has switched the data since; only the last switch can be undone")
+            return answer(request, .refused, "\(later) has switched the data since; undo that first")
         }
         var scenario = Scenario(
             id: header.scenario,
@@ -168,14 +172,22 @@ extension Recovery {
         begin(scenario, state, view, order: order, prepared: done, dryRun: dryRun, for: request)
     }
 
-    /// A later restore, or a complete undo. The agent would refuse too, but only after the application has been stopped.
+    private func completeUndo(of id: ExecutionID) -> ExecutionID? {
+        cluster.executions.values.map(\.state).filter { $0.header.order?.undoes == id && $0.hasDoneEveryStep }
+            .map(\.header.id).max()
+    }
+
+    /// A later restore that is still in production, or a plan's own undo. The agent would refuse too, but only after the
+    /// application has been stopped.
     private func laterSwitch(than execution: ExecutionState) -> ExecutionID? {
         guard let start = execution.startedAt else { return nil }
         let backups: [BackupName?] = execution.header.runbook.filter { $0.action.backupAction == .switchOver }.map(
             \.action.backup
         )
         let later = cluster.executions.values.map(\.state).filter { other in
-            guard other.header.application == execution.header.application, other.startedAt ?? start > start else {
+            guard other.header.application == execution.header.application, other.startedAt ?? start > start,
+                other.header.order?.undoes == nil, completeUndo(of: other.header.id) == nil
+            else {
                 return false
             }
             return other.header.runbook.contains { step in

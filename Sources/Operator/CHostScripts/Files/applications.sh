@@ -15,6 +15,14 @@ preview_primary() {
     show_changes
 }
 
+# It needs postgres.sh, and runs before the primary is changed.
+require_standby() {
+    find_server
+    is_usable=$(sql "SELECT pg_is_in_recovery() OR ${has_no_data?}" 2>/dev/null) ||
+        fail "PostgreSQL does not run here: start it with systemctl enable --now ${unit?}"
+    [ "$is_usable" = t ] || fail "PostgreSQL here has data of its own, which are never replaced: move them away, or name another host"
+}
+
 # stage: writes standard input next to agent.yaml, with the same owner and mode, and checks it.
 stage() {
     cp -p "$agent_file" "$agent_file.staged"

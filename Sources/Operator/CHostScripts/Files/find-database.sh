@@ -25,7 +25,7 @@ locate_postgres() {
 $clusters
 END
     [ -r "$data/postmaster.pid" ] ||
-        refuse "PostgreSQL $1 is not running, or you are not root; --postgres takes VERSION/CLUSTER or a data directory"
+        refuse "PostgreSQL $1 is not running, or you are not root: start it${version:+ with pg_ctlcluster $version $cluster start}, or name another VERSION/CLUSTER or data directory"
     [ "$(cat "$data/PG_VERSION")" -ge 15 ] || refuse "Holdfast needs PostgreSQL 15 or newer"
     owner=$(stat -Lc %U "$data")
     programs=$(sed -E 's, ".*,,; s,/[^/]*$,,' "$data/postmaster.opts")

@@ -8,6 +8,7 @@ has_server=yes
 prefix=
 # From cluster-archiving.sh: a query for the settings that it needs, and a script of sed for agent.yaml.
 archive_settings='' backup_filling=''
+has_no_data='NOT EXISTS (SELECT FROM pg_database WHERE oid >= 16384) AND NOT EXISTS (SELECT FROM pg_class WHERE oid >= 16384)'
 as_postgres() { (cd / && runuser -u postgres -- "$@"); }
 setting() { as_postgres "$programs/postgres" -C "$1" -D "$settings"; }
 client() { as_postgres "$programs/psql" -XAtqw -v ON_ERROR_STOP=1 -p "$port" -d postgres "$@"; }
@@ -195,7 +196,7 @@ show_changes() {
 choose_server() {
     is_standby=$(sql 'SELECT pg_is_in_recovery()') ||
         fail "PostgreSQL does not answer the user postgres at its socket: start it (systemctl start $unit), and allow that in $hba"
-    is_empty=$(sql "SELECT NOT EXISTS (SELECT FROM pg_database WHERE oid >= 16384) AND NOT EXISTS (SELECT FROM pg_class WHERE oid >= 16384)")
+    is_empty=$(sql "SELECT $has_no_data")
     other_is_standby=$(ask_other 'SELECT pg_is_in_recovery()' 2>/dev/null) || other_is_standby=unknown
     case $is_standby:$is_empty:$other_is_standby:$role:$part in
         f:?:*:primary:prepare-postgres)

@@ -134,6 +134,9 @@ struct ApplicationAddition {
     }
 
     func run(reason: String, report: (String) -> Void) async throws(CommandFailure) {
+        for host in hosts where host.settings.server?.kind == .postgres && !isPrimary(host) {
+            try await run(["require_standby"], on: host)
+        }
         for host in outline.controllerFiles.isEmpty ? [] : edit.controllerHosts {
             try await remote.run(Self.script(outline.controllerFiles.map(\.command), on: host), on: host)
         }

@@ -23,6 +23,20 @@ extension RestoreInPlaceTests {
         #expect(cluster.agents["a1"]?.hookParameters["copy"] == "app-1+part")
     }
 
+    @Test func restoresAreUndoneNewestFirst() throws {
+        let cluster = Self.cluster()
+        func undo(_ id: ExecutionID) -> OperatorAnswer.Outcome? {
+            _ = Self.ran(cluster)
+            return cluster.ask(.undo(id, reason: "wrong", dryRun: false))?.outcome
+        }
+        try Self.run(cluster)
+        _ = Self.ran(cluster)
+        try Self.run(cluster) { $0.part = .table("orders") }
+        #expect(
+            ["app-1", "app-2", "app-2", "app-1", "app-1"].map(undo) == [.refused, .done, .refused, .done, .refused]
+        )
+    }
+
     @Test func aPartTouchesOnlyTheNamedBackups() throws {
         let cluster = Self.cluster(
             Self.plan {
