@@ -12,7 +12,7 @@ import Testing
           up: {uses: hook, with: {hook: up}, critical: true, every: 1s, timeout: 900ms}
         scenarios:
           rehearse:
-            runbook: [{id: load, uses: hook, with: {region: main, hook: load}}]
+            runbook: [{id: load, uses: hook, with: {region: main, hook: load}, verifies: true}]
         drills:
           weekly: {scenario: rehearse, every: 7d}
 
