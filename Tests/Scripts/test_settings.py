@@ -132,6 +132,9 @@ def unread_options(files):
                     continue
                 if wrapper == "OptionGroup" and f"var {option}: {kind} {{ get }}" in everything:
                     continue
+                # A command may hand itself to a type beside it.
+                if f"let command: {name}\n" in text and re.search(rf"\bcommand\.{option}\b", text):
+                    continue
                 # Commands read the members of a group.
                 layer = "".join(text for other, text in files.items() if other.parts[1] == path.parts[1])
                 if "ParsableArguments" not in protocols or not re.search(rf"\.{option}\b", layer):
