@@ -141,7 +141,8 @@ extension Route.Caller {
         switch (command, answer.body) {
         case (_, .move(let move)) where !move.isDryRun:
             reply.headers["location"] = "/v1/applications/\(move.application)"
-        case (.runWithOptions, .execution(let begun, _, _)), (.drill, .execution(let begun, _, _)):
+        case (.runWithOptions, .execution(let begun, _, _)), (.drill, .execution(let begun, _, _)),
+            (.upkeep, .execution(let begun, _, _)):
             reply.headers["location"] = "/v1/executions/\(begun.id)"
         case _: return reply
         }

@@ -98,6 +98,16 @@ extension Route {
             return run.command
         },
         post(
+            "/applications/{application}/backups",
+            "takeBackups",
+            "Backs up its data now.",
+            like: "backup --application {application}",
+            shows: [ExecutionProgress.self]
+        ) {
+            input throws(CommandFailure) in
+            .upkeep(.take, application: try input.take(.application), reason: try input.take(.reason))
+        },
+        post(
             "/executions/{execution}/undo",
             "undoExecution",
             "Puts back the data that its restore has replaced.",

@@ -139,7 +139,7 @@ extension Recovery {
             return answer(request, .refused, "\(header.application) has moved since \(id); restore it again instead")
         }
         if let undoing = completeUndo(of: id) {
-            let remedy: String = "to undo an earlier restore, name it: holdfast executions undo ID"
+            let remedy: String = "to undo an earlier restore, name it: holdfast executions undo ID --reason …"
             return answer(request, .refused, "\(undoing) has undone \(id) already; \(remedy)")
         }
         if let later = laterSwitch(than: execution) {
