@@ -20,7 +20,12 @@ def run(servers: SampleServers) -> None:
                 server.holdfast(PLANS, f"plan lint {application}.yaml").must_be(DONE)
                 for name, query in QUERIES.items():
                     found = server.holdfast(PLANS, f"{query} --plan {application}.yaml --output json").must_be(DONE).view
-                    sample.expect(f"`holdfast {query}` of {application}", sample.answer(f"{application}-{name}"), found)
+                    recorded = sample.answer(f"{application}-{name}")
+                    for execution in recorded if name == "executions" else []:
+                        # The judgement is derived, and a backup has none: see "What breaks" in the changelog of 0.2.0.
+                        if {step["uses"] for step in execution["steps"]} == {"backup.take"}:
+                            execution["judgement"] = None
+                    sample.expect(f"`holdfast {query}` of {application}", recorded, found)
 
             # Only the repository of notes is kept. It has the plan, but not the state, which records the drills.
             manifest = server.do(f"restic --repo /srv/repositories/notes --password-file {PLANS}/notes.password "
