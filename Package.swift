@@ -29,6 +29,12 @@ let small: [SwiftSetting] = [.unsafeFlags(["-Osize"], .when(configuration: .rele
 let unoptimized: [SwiftSetting] = [
     .unsafeFlags(["-Onone", "-assert-config", "Release"], .when(configuration: .release))
 ]
+// By default, a generic type is looked up by name on its first use, which scans every conformance in the program. That
+// took 40 % of the CPU time of a short command.
+let quickStart: SwiftSetting = .unsafeFlags(
+    ["-Xfrontend", "-disable-concrete-type-metadata-mangled-name-accessors"],
+    .when(configuration: .release)
+)
 let smallProgram: [LinkerSetting] = [
     .unsafeFlags(["-Xlinker", "--no-export-dynamic", "-Xlinker", "--icf=safe"], .when(configuration: .release)),
     // It comes before Foundation, which has some of the same functions and would be linked whole for one of them.
@@ -49,7 +55,7 @@ func library(
         dependencies: imports,
         path: "Sources/\(path)",
         exclude: exclude,
-        swiftSettings: settings
+        swiftSettings: settings + [quickStart]
     )
 }
 
@@ -58,7 +64,7 @@ func program(_ name: String, _ imports: [Target.Dependency], _ settings: [SwiftS
         name: name,
         dependencies: imports,
         path: "Sources/Programs/\(name)",
-        swiftSettings: settings,
+        swiftSettings: settings + [quickStart],
         linkerSettings: smallProgram
     )
 }
