@@ -173,7 +173,7 @@ extension Restic {
         try await listing(of: set, within: limit).backups
     }
 
-    /// The same, and the batches of the set's log. Each start of restic costs half a second.
+    /// The same, and the batches of the set's log. Each start of restic may cost half a second.
     package func backupsAndLog(of set: BackupName, within limit: Duration) async throws(PortError)
         -> (backups: [ResticBackup], log: [ResticBackup])
     {

@@ -67,6 +67,10 @@ package struct ResticTaker: BackupTaker {
             do throws(PortError) { _ = try await repository.backups(of: name, within: Self.listingLimit) } catch {
                 try await create(repository, after: error)
                 context.print("created the repository \(repository)")
+                do throws(PortError) { try await repository.installQuickKey() } catch {
+                    let remedy: String = "if restic key list shows two, remove one"
+                    context.print("warning: its key was not replaced: \(error.message); \(remedy)")
+                }
             }
         }
     }

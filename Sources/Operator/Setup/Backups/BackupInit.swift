@@ -110,7 +110,7 @@ struct BackupInit {
         )
         // The password always stays: a repository may already be encrypted with it.
         let password: String = outline.path("password")
-        if !TextFile.exists(password) { try create(password, "\(sharedPassword ?? PostgresSetUp.newPassword())\n") }
+        if !TextFile.exists(password) { try create(password, "\(sharedPassword ?? RepositoryPassword.generate())\n") }
         for file in files where !TextFile.exists(file.path) {
             try create(file.path, file.text)
             provisional.append(file.path)
