@@ -94,30 +94,22 @@ private enum JournalText {
 
 extension Cluster {
     /// The last records of the journal, oldest first.
-    ///
-    /// A controller only returns records after a given position. Positions have no gaps, so an exponential and then a
-    /// binary search find the end in about 2 log₂ n queries.
     func lastRecords(_ count: Int) async throws(CommandFailure) -> [JournalRecord] {
-        var before: UInt64 = 0
-        var beyond: UInt64 = 1
-        while try await hasRecord(after: beyond) { (before, beyond) = (beyond, beyond * 2) }
-        while beyond - before > 1 {
-            let middle = before + (beyond - before) / 2
-            if try await hasRecord(after: middle) { before = middle } else { beyond = middle }
+        // The journal can be read without a leader too.
+        let end: UInt64 = try await answerAndFailure(to: .controllers).view.position.rawValue
+        var position = JournalPosition(end - min(end, UInt64(count)))
+        var records: [JournalRecord] = []
+        // That controller may be behind, and records are appended meanwhile.
+        while true {
+            let page: [JournalRecord] = try await ask(.journal(after: position, limit: Self.pageSize))
+            records = (records + page).suffix(count)
+            guard page.count == Self.pageSize, let last = page.last else { return records }
+            position = last.position
         }
-        // The last record is the one after `before`, unless more were appended meanwhile. Those are included.
-        let wanted = UInt64(count)
-        let start = before + 1 > wanted ? before + 1 - wanted : 0
-        let records = try await ask(.journal(after: JournalPosition(start), limit: count + Self.appendMargin))
-        return records.suffix(count)
     }
 
-    private func hasRecord(after position: UInt64) async throws(CommandFailure) -> Bool {
-        try await !ask(.journal(after: JournalPosition(position), limit: 1)).isEmpty
-    }
-
-    /// How many records may be appended during the search.
-    private static let appendMargin = 100
+    /// The most that a controller returns.
+    private static let pageSize: Int = 1000
 }
 
 /// `holdfast journal verify`: works on a stopped controller's directory.

@@ -260,6 +260,7 @@ struct FollowTests {
             switch command {
             case .move: OperatorAnswer(.done, "moving", body: .move(Samples.move()))
             case .status: OperatorAnswer(.done, "", body: .status(Samples.status([Samples.application()])))
+            case .controllers: Samples.controllers(at: records.last?.position.rawValue ?? 0)
             case .journal(let after, let limit, _):
                 OperatorAnswer(.done, "", body: .journal(Array(records.filter { $0.position > after }.prefix(limit))))
             default: OperatorAnswer(.usage, "unexpected")

@@ -15,33 +15,36 @@ struct JournalTests {
             )
         }
         return FakeController { command in
+            // That of a controller that is far behind.
+            if case .controllers = command { return Samples.controllers(at: count / 2) }
             guard case .journal(let after, let limit, _) = command else { return OperatorAnswer(.usage, "unexpected") }
             return OperatorAnswer(
                 .done,
                 "",
-                body: .journal(Array(records.filter { $0.position > after }.prefix(limit)))
+                body: .journal(Array(records.filter { $0.position > after }.prefix(min(limit, 1000))))
             )
         }
     }
 
-    @Test(arguments: [0, 1, 2, 3, 7, 8, 9, 100, 1000] as [UInt64])
+    @Test(arguments: [0, 1, 2, 3, 7, 8, 9, 100, 1000, 2500] as [UInt64])
     func tailFindsTheEnd(of count: UInt64) async throws {
         let controller = Self.controller(records: count)
         let run = try await (try Bench([controller])).runAsOperator(["journal", "tail", "-n", "3"])
         let wanted = (max(1, Int64(count) - 2)..<(Int64(count) + 1)).map { "line \($0)" }
         #expect(run.output.split(separator: "\n").map { $0.split(separator: ": ").last.map(String.init) } == wanted)
-        #expect(controller.asked.count < 25)
+        #expect(controller.asked.count < 8)
     }
 
     @Test func journalTailWaitsWhileThereIsNoQuorum() async throws {
         let record = Samples.record(1, .incident(.noted(id: "inc-1", text: "after the trouble", by: nil)))
         let asked = SharedCount()
         let controller = FakeController { command throws(PortError) in
+            if case .controllers = command { return Samples.controllers(at: 1) }
             guard case .journal(let after, _, _) = command else { return OperatorAnswer(.usage, "unexpected") }
             switch asked.take() {
             // Far longer than any election.
             case 0..<1000: return OperatorAnswer(.noQuorumOrLeader, "etcd has no quorum")
-            case 1000...1001: return OperatorAnswer(.done, "", body: .journal(after < 1 ? [record] : []))
+            case 1000: return OperatorAnswer(.done, "", body: .journal(after < 1 ? [record] : []))
             case _: throw PortError(.rejected, "the test is over")
             }
         }
@@ -86,5 +89,14 @@ struct JournalTests {
         let run = await (try Bench()).run(["journal", "verify"])
         #expect(run.code == 1)
         #expect(run.error == "error: there is no journal\n")
+    }
+}
+
+extension Samples {
+    /// The answer of a controller whose journal ends there.
+    static func controllers(at position: UInt64) -> OperatorAnswer {
+        var view = controllers
+        view.position = JournalPosition(position)
+        return OperatorAnswer(.done, "", body: .controllers(view))
     }
 }
