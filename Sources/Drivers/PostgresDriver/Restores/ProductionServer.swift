@@ -21,8 +21,7 @@ struct ProductionServer: Sendable {
     /// Where copies are restored: on the same file system, so that a switch only renames directories.
     var copies: String { "\(files.data).restore" }
 
-    /// Whether it runs and has finished starting. The pid in its file may be that of another namespace.
-    var isReady: Bool { files.pidFileLines.dropFirst(7).first == "ready" && !ServerProcesses(data: files.data).isEmpty }
+    var isReady: Bool { files.isReady }
 
     var isPrimary: Bool { isReady && (try? files.exists(files.signal)) == false }
 
@@ -30,12 +29,15 @@ struct ProductionServer: Sendable {
     ///
     /// - Returns: the start time of the server, in seconds since 1970; `nil` if it does not answer.
     @discardableResult
-    func requireOwnData() async throws(PortError) -> String? {
+    func requireOwnData() async throws(PortError) -> String? { try await identify().start }
+
+    /// The same, and the system identifier of the data directory if it has been read.
+    private func identify() async throws(PortError) -> (start: String?, system: String?) {
         let before: ArraySlice<String> = files.pidFileLines.prefix(3)
         let wasRunning: Bool = !ServerProcesses(data: files.data).isEmpty
         // A name or a list of hosts may lead to whichever server is the primary.
         guard let target = try? ConnectionString(place), target.hasAddress, target.servers.count == 1 else {
-            return nil
+            return (nil, nil)
         }
         let (mistake, start, system): (String?, String?, String?) = await DedicatedThread.run {
             guard let start = try? ServerState.start(of: place, within: Self.probeTimeout) else {
@@ -45,25 +47,25 @@ struct ProductionServer: Sendable {
             return (files.definition.mistakenData(of: place, named: name), start, system)
         }
         if let mistake { throw PortError(.rejected, mistake) }
-        guard let start, files.pidFileLines.prefix(3) == before else { return nil }
+        guard let start, files.pidFileLines.prefix(3) == before else { return (nil, nil) }
         let own: String? = try? await files.control().system
         guard wasRunning, own == nil || system == nil || own == system else {
             let problem: String = "the connection string of databases.\(name) leads to another server"
             throw PortError(.rejected, "\(problem) than that in \(files.data): correct it, or \(key).data")
         }
-        return start
+        return (start, own)
     }
 
     /// A session whose every connection first proves that it has reached this server.
     func session() async throws(PortError) -> SuperuserSession {
-        let start: String? = try await requireOwnData()
+        let (start, known): (String?, String?) = try await identify()
         // Its pid, data directory, start time, port, socket directory and address.
         let lines: [String] = files.pidFileLines
         guard lines.count > 5, let port = Int(lines[3]), !ServerProcesses(data: files.data).isEmpty else {
             throw PortError(.unavailable, "the server in \(files.data) does not run: start it, and try again")
         }
         let host: String = !lines[4].isEmpty ? lines[4] : lines[5] == "*" ? "localhost" : lines[5]
-        let system: String = try await files.control().system
+        let system: String = if let known { known } else { try await files.control().system }
         let proof: String = """
             BEGIN
                 IF NOT current_setting('is_superuser')::boolean THEN RAISE '% is not a superuser', current_user; END IF;

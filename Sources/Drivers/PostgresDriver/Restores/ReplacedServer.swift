@@ -123,7 +123,7 @@ struct ReplacedServer: Sendable {
     }
 
     private func startAndWait() async throws(PortError) {
-        if !production.isReady { try await files.start() }
+        if !production.isReady { try await files.startPromptly() }
         // A switch that was stopped at this point still counts as complete.
         if production.isReady { return }
         var lastSeen: Instant = SystemTime().instant

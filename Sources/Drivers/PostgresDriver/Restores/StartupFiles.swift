@@ -209,6 +209,15 @@ struct DebianCluster {
     let configuration: String
     let log: String
 
+    /// The unit of the cluster, if the command does nothing but start it.
+    static func unit(startedBy words: [String]) -> String? {
+        let line: String = words.joined(separator: " ")
+        if let match = line.wholeMatch(of: #/(?:\S*/)?pg_ctlcluster (\S+) (\S+) start/#) {
+            return "postgresql@\(match.1)-\(match.2)"
+        }
+        return line.wholeMatch(of: #/(?:\S*/)?systemctl start (postgresql@\S+)/#).map { String($0.1) }
+    }
+
     static func all(in command: String) -> [DebianCluster] {
         command.matches(of: #/(?:pg_ctlcluster |postgresql@)(\d+)[ /-]([\w-]+)/#).map { match in
             DebianCluster(

@@ -153,6 +153,7 @@ struct ServerFiles: Sendable {
     /// Makes the supervisor of the server leave it stopped, even if it has stopped already.
     func leaveStopped() async throws(PortError) {
         try await removeStalePIDFile()
+        await awaitEarlierStart()
         let (_, lastLine) = await Command(definition.stop.words).run(within: Self.timeLimit, onOutput: { _ in })
         try await requireStopped(lastLine: lastLine)
     }
@@ -214,6 +215,7 @@ struct ServerFiles: Sendable {
     }
 
     private func runCommand(_ arguments: [String], _ name: String, within limit: Duration) async throws(PortError) {
+        await awaitEarlierStart()
         let (end, lastLine) = await Command(arguments).run(within: limit, onOutput: { _ in })
         guard end != .exited(0) else { return }
         throw PortError(.rejected, "\(name): \(end.summary(with: lastLine))")
