@@ -64,6 +64,14 @@ package struct RestoredServer: Sendable {
         try ConnectionString(place).using(role: Self.reader).holds(query, within: limit)
     }
 
+    /// The values of a query with one column, except NULL, for a connection string that needs no password.
+    package static func values(of query: String, at place: String, within limit: Duration) throws(PostgresFailure)
+        -> [String]
+    {
+        let connection = try PostgresConnection(place, until: .now + limit, isUrgent: true)
+        return try connection.ask("SELECT value FROM (\(query)) q (value)").compactMap { $0.text("value") }
+    }
+
     private func connect() throws(PostgresFailure) -> PostgresConnection {
         try PostgresConnection(connectionString, until: .now + Self.timeLimit)
     }

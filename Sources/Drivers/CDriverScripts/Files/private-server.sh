@@ -7,7 +7,7 @@ is_running() { [ -s "$work/pid" ] && tr '\0' '\n' <"/proc/$(cat "$work/pid")/cmd
 
 if [ "$verb" = stop ]; then
     ! is_running || kill "-$argument" "$(cat "$work/pid")"
-    while is_running; do sleep 0.05; done
+    while is_running; do sleep 0.02; done
     exit
 fi
 # In its own session, so that it outlives the step. It must not inherit the agent's protection from the OOM killer,
@@ -21,6 +21,6 @@ fi
         $(command -v setsid) sh -c 'echo $$ >"$0" && exec "$@"' "$work/pid" "$@" >"$work/log" 2>&1
 ) </dev/null >/dev/null 2>&1 &
 until eval "$argument" >/dev/null 2>&1; do
-    sleep 0.1
+    sleep 0.03
     is_running || kill -0 $! 2>/dev/null || { echo "the server on the copy did not start: $(tail "$work/log")" >&2; exit 1; }
 done

@@ -189,7 +189,8 @@ struct CopyDirectory: Sendable {
             port: RestoredServer.port,
             owner: owner,
             superuser: definition.superuser,
-            programs: definition.programsPath
+            programs: definition.programsPath,
+            isTrusting: true
         )
     }
 

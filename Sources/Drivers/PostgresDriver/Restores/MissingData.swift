@@ -71,7 +71,7 @@ enum MissingData {
     static func unreadableDatabases(in copy: SuperuserSession, _ request: RestoreRequest) async -> String? {
         var refusing: [String] = []
         for database in (try? await copy.openDatabases()) ?? [] where !request.ignores("\(database).*") {
-            if (try? await copy.using(database).run("")) == nil { refusing.append(database) }
+            if await !copy.using(database).acceptsConnection { refusing.append(database) }
         }
         guard !refusing.isEmpty else { return nil }
         let dropped: [String] = (try? await UnfinishedDrop.victims(in: copy)) ?? []

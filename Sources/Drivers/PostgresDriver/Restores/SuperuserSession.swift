@@ -18,6 +18,8 @@ struct SuperuserSession: Sendable {
     var database: String = "template1"
     /// It takes the place of the host, port and superuser. The password is in the environment of ``owner``.
     var login: ConnectionString?
+    /// Whether the server admits this process too, as a copy does. A query then takes a fifth of the time of a psql.
+    var isTrusting: Bool = false
 
     var isHosted: Bool { login != nil }
 
@@ -34,7 +36,7 @@ struct SuperuserSession: Sendable {
 
     /// Unchanged if none of them accepts a connection.
     func usingFirstOpen(of databases: [String]) async -> SuperuserSession {
-        for database in databases where (try? await using(database).run("")) != nil { return using(database) }
+        for database in databases where await using(database).acceptsConnection { return using(database) }
         return self
     }
 
@@ -75,11 +77,28 @@ struct SuperuserSession: Sendable {
 
     /// The values of a query with one column, sorted. They may contain any character.
     func texts(_ query: String) async throws(PortError) -> [String] {
-        try await run("SELECT encode(convert_to(text, 'UTF8'), 'hex') FROM (\(query)) q (text) ORDER BY 1")
+        try await values("SELECT encode(convert_to(text, 'UTF8'), 'hex') FROM (\(query)) q (text) ORDER BY 1")
             .compactMap { Hex.decode($0) }.map { String(decoding: $0, as: UTF8.self) }
     }
 
-    func holds(_ condition: String) async throws(PortError) -> Bool { try await run("SELECT \(condition)").last == "t" }
+    func holds(_ condition: String) async throws(PortError) -> Bool {
+        try await values("SELECT \(condition)").last == "t"
+    }
+
+    var acceptsConnection: Bool { get async { (try? await holds("true")) == true } }
+
+    /// The rows of a query with one column, except empty ones. No value may have a line break.
+    private func values(_ query: String) async throws(PortError) -> [String] {
+        guard isTrusting else { return try await run(query) }
+        let bounded: String = "SELECT * FROM (\(query)) q LIMIT \(OwnerPrograms.maxLines + 1)"
+        let rows: [String] = try await rejecting {
+            try await DedicatedThread.run { () throws(PostgresFailure) in
+                try RestoredServer.values(of: bounded, at: connection(to: database), within: owner.limit)
+            }
+        }
+        guard rows.count > OwnerPrograms.maxLines else { return rows.filter { !$0.isEmpty } }
+        throw PortError(.rejected, "a query of the copy has more than \(OwnerPrograms.maxLines) rows")
+    }
 
     /// Whether the database has more than provisioning creates: extensions and Holdfast's fence.
     var hasTables: Bool {

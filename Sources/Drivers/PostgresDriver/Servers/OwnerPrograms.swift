@@ -79,7 +79,7 @@ struct OwnerPrograms: Sendable {
     }
 
     /// The longest output is a list of a server's databases.
-    private static let maxLines: Int = 20_000
+    static let maxLines: Int = 20_000
 
     /// How the program ends, and its last line.
     func end(
@@ -94,11 +94,19 @@ struct OwnerPrograms: Sendable {
 
     /// The program, ready to run.
     func command(_ arguments: [String], environment: [String: String] = [:], input: String = "") -> Command {
-        Command(
-            Command.withoutSecrets + Command.endingWithThis + arguments,
-            environment: environment.merging(variables) { own, _ in own }.merging(Command.plainLocale) { own, _ in own
-            },
-            user: user,
+        let all: [String: String] = environment.merging(variables) { own, _ in own }
+            .merging(Command.plainLocale) { own, _ in own }
+        // Each program in the chain costs milliseconds, and a restore runs hundreds of commands.
+        let hasSecrets: Bool = AWSCredentials.secretVariables.contains { getenv($0) != nil || all[$0] != nil }
+        let hiding: [String] = hasSecrets ? Command.withoutSecrets : []
+        guard let account = Account(name: user), account.id != geteuid() else {
+            return Command(hiding + Command.endingWithThis + arguments, environment: all, user: user, input: input)
+        }
+        // setpriv changes the user first.
+        let launcher: [String] = account.setpriv.dropLast() + Command.endingWithThis.dropFirst()
+        return Command(
+            hiding + launcher + arguments,
+            environment: account.environment.merging(all) { $1 },
             input: input
         )
     }
