@@ -33,14 +33,17 @@ package struct BackupSet: Sendable {
         let deadline: Instant = clock.instant + limit * 0.9
         // A copy may be in a region that is lost, which must not delay the check for long.
         async let copies: [RecoveryFinding]? = driver.taker?.unusableCopies(within: min(limit / 2, .seconds(30)))
-        let (lineage, failure): (String?, String?) = await sampler?.refresh(within: limit / 4) ?? (nil, nil)
+        async let sample: ProfileSampler.Outcome? = sampler?.refresh(within: limit / 4)
+        // The lineage decides which backups are of production. It rarely changes, so the listing does not wait for it.
+        let known: String? = await sampler?.lastLineage()
+        var listed: Result<BackupListing, PortError> = await list(of: known, by: limits, until: deadline)
+        let (lineage, failure): ProfileSampler.Outcome = await sample ?? (nil, nil)
+        if lineage != known, case .success = listed {
+            let again: Result<BackupListing, PortError> = await list(of: lineage, by: limits, until: deadline)
+            if case .success = again { listed = again }
+        }
         let listing: BackupListing
-        do throws(PortError) {
-            var request = ListingRequest(limit: deadline - clock.instant, isForCheck: true, lineage: lineage)
-            request.maxLoss = limits.age
-            request.mayTakeBackups = await DedicatedThread.run { (try? schedule?.generation()) != nil }
-            listing = try await driver.list(request)
-        } catch {
+        do throws(PortError) { listing = try listed.get() } catch {
             if let failure = await takeFailure { return .failure(BackupFault(message: failure, isOurs: false)) }
             return .failure(BackupFault(message: error.message, isOurs: error.code != .damaged))
         }
@@ -83,6 +86,15 @@ package struct BackupSet: Sendable {
         }
         judgement.findings += await copies ?? []
         return .success(judgement)
+    }
+
+    private func list(of lineage: String?, by limits: BackupLimits, until deadline: Instant) async
+        -> Result<BackupListing, PortError>
+    {
+        var request = ListingRequest(limit: max(deadline - clock.instant, .zero), isForCheck: true, lineage: lineage)
+        request.maxLoss = limits.age
+        request.mayTakeBackups = await DedicatedThread.run { (try? schedule?.generation()) != nil }
+        do throws(PortError) { return .success(try await driver.list(request)) } catch { return .failure(error) }
     }
 
     /// A running pgBackRest backup locks out the mark of a drill on its own host, and overwrites that of another host.

@@ -14,8 +14,17 @@ actor ProfileSampler {
 
     init(driver: any BackupDriver, records: BackupRecords) { (self.driver, self.records) = (driver, records) }
 
-    /// - Returns: the last known lineage of production, and why the last attempt has failed.
-    func refresh(within limit: Duration) async -> (lineage: String?, failure: String?) {
+    /// The last known lineage of production, and why the last attempt has failed.
+    typealias Outcome = (lineage: String?, failure: String?)
+
+    /// What is known without a new profile.
+    func lastLineage() async -> String? { due == nil ? await recordedLineage() : lineage }
+
+    private func recordedLineage() async -> String? {
+        await DedicatedThread.run { [records, clock] in records.profile(before: clock.wall)?.lineage }
+    }
+
+    func refresh(within limit: Duration) async -> Outcome {
         let deadline: Instant = clock.instant + limit
         guard !isBusy, due.map({ $0 <= clock.instant }) ?? true else { return (lineage, failure) }
         isBusy = true
@@ -26,8 +35,7 @@ actor ProfileSampler {
 
     private func sample() async {
         defer { isBusy = false }
-        let now: Timestamp = clock.wall
-        lineage = await DedicatedThread.run { [records] in records.profile(before: now)?.lineage }
+        lineage = await recordedLineage()
         (due, failure) = (clock.instant + Self.retryInterval, nil)
         guard !records.isReadOnly else { return }
         do throws(PortError) {

@@ -34,7 +34,7 @@ actor RepositoryCheck {
             isRunning = true
             Task { await runAndReschedule() }
         }
-        while isRunning, clock.instant < deadline, (try? await Task.sleep(for: .milliseconds(20))) != nil {}
+        while isRunning, clock.instant < deadline, (try? await Task.sleep(for: .milliseconds(10))) != nil {}
         return failure
     }
 

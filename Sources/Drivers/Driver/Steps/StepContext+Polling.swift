@@ -6,7 +6,7 @@ package struct Pace: Sendable {
     /// For a moment that clients are waiting for.
     package static let urgent = Pace(first: .milliseconds(20), longest: .milliseconds(20))
     /// For a database server or its operator.
-    package static let server = Pace(first: .milliseconds(200), longest: .milliseconds(200))
+    package static let server = Pace(first: .milliseconds(20), longest: .milliseconds(200))
     /// For containers on this host, where each poll starts a program.
     package static let container = Pace(first: .milliseconds(200), longest: .milliseconds(500))
     /// API rate limits are shared by the whole account, and a recovery runs many steps at once.

@@ -48,8 +48,12 @@ struct PgBackRestArchiving {
             let timeline: Int? = try? await repository.newestTimeline(within: min(request.limit / 3, Self.maxPause))
             isStorageSilent = timeline == nil
             if let timeline {
-                await archiveCurrentSegment(of: server, in: session, unless: timeline)
-                queue = await Self.queue(in: session) ?? queue
+                // Segments are archived in order.
+                if let segment = await archiveCurrentSegment(of: server, in: session, unless: timeline) {
+                    queue = Queue(isOn: true, bytes: 0, age: .zero, pause: .zero, archived: segment)
+                } else {
+                    queue = await Self.queue(in: session) ?? queue
+                }
             }
         }
         let free: UInt64? = await DedicatedThread.run { DiskSpace(at: "\(server.files.data)/pg_wal/")?.free }
@@ -127,11 +131,13 @@ struct PgBackRestArchiving {
     }
 
     /// A server whose timeline the archive has left behind gets no new WAL: it would look like a second production.
+    ///
+    /// - Returns: the segment, if the server has marked it as archived.
     private func archiveCurrentSegment(
         of server: ProductionServer,
         in session: SuperuserSession,
         unless timeline: Int
-    ) async {
+    ) async -> String? {
         // An idle server switches only after a write, and replay stops at a time only if a commit follows it.
         let script: String = """
             SET synchronous_commit = local;
@@ -139,12 +145,13 @@ struct PgBackRestArchiving {
             SELECT pg_current_xact_id() WHERE :'newest';
             SELECT pg_walfile_name(pg_switch_wal()) WHERE :'newest'
             """
-        guard let segment = try? await session.run(script).last, WALArchive.isSegment(segment) else { return }
-        let mark: String = "\(server.files.data)/pg_wal/archive_status/\(segment).ready"
+        guard let segment = try? await session.run(script).last, WALArchive.isSegment(segment) else { return nil }
+        let mark: String = "\(server.files.data)/pg_wal/archive_status/\(segment)"
         let end: Instant = clock.instant + min((deadline - clock.instant) / 3, Self.maxPause + .seconds(2))
-        while await DedicatedThread.run({ (try? server.files.exists(mark)) == true }) {
-            guard clock.instant < end, (try? await Task.sleep(for: .milliseconds(50))) != nil else { return }
+        while await DedicatedThread.run({ (try? server.files.exists("\(mark).ready")) == true }) {
+            guard clock.instant < end, (try? await Task.sleep(for: .milliseconds(10))) != nil else { return nil }
         }
+        return await DedicatedThread.run { (try? server.files.exists("\(mark).done")) == true } ? segment : nil
     }
 
     /// An agent checks often, and each switch costs a file in the archive.

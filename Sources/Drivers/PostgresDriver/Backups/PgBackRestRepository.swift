@@ -148,17 +148,23 @@ struct PgBackRestRepository: BackupSource {
         let sets = stanza.backup.filter { $0.database.id == current.database.id }
         let segmentBytes = sets.last?.segmentBytes ?? Stanza.BackupSet.usualSegmentBytes
         let directory = "archive/\(definition.stanza)/\(current.id)"
+        // pgBackRest lists a deleted backup until it takes the next.
+        async let listed: Result<[String: Entry], BackupFault> = storedBackups(until: deadline)
         let times = try await archivedFiles(in: directory, until: deadline)
         var wal = ArchivedWAL(segmentBytes: segmentBytes)
+        var histories: [Int: StoredFile] = [:]
         for (name, time) in times {
             let file = StoredFile(key: "\(directory)/\(name)", name: name, bytes: 0, modified: time)
             wal.newestTimeline = max(wal.newestTimeline, WALFileName(name)?.timeline ?? 0)
             wal.noteIfPartial(name)
             if let segment = WALArchive.Segment(name, segmentBytes: segmentBytes) { wal.segments[segment] = file }
-            guard let timeline = WALArchive.timeline(ofHistory: name) else { continue }
+            if let timeline = WALArchive.timeline(ofHistory: name) { histories[timeline] = file }
+        }
+        let texts: [Int: Result<[UInt8], BackupFault>] = await contents(of: histories, until: deadline)
+        for (timeline, file) in histories {
             // The parser skips the lines of warnings.
-            let text: [UInt8] = try await output(["repo-get", file.key], until: deadline)
-            wal.histories[timeline] = (file, TimelineHistory(String(decoding: text, as: UTF8.self)))
+            let text = String(decoding: try texts[timeline]?.get() ?? [], as: UTF8.self)
+            wal.histories[timeline] = (file, TimelineHistory(text))
         }
         var inventory = BackupInventory(backups: [], wal: wal, notes: warning.map { ["pgBackRest warns: \($0)"] } ?? [])
         if let earlier = stanza.backup.last(where: { $0.database.id != current.database.id }) {
@@ -169,11 +175,7 @@ struct PgBackRestRepository: BackupSource {
         let damaged: [String] = sets.filter { $0.annotation?[PgBackRestBackup.Annotation.damaged.rawValue] != nil }.map(
             \.label
         )
-        // pgBackRest lists a deleted backup until it takes the next.
-        let (stored, _): ([String: Entry], String?) = try await decoded(
-            ["repo-ls", "backup/\(definition.stanza)"],
-            until: deadline
-        )
+        let stored: [String: Entry] = try await listed.get()
         for set in sets {
             guard var backup = set.backup(segmentBytes: segmentBytes) else { continue }
             // Unlike pg_basebackup, pgBackRest keeps the WAL that makes a backup consistent only in the archive.
@@ -198,6 +200,33 @@ struct PgBackRestRepository: BackupSource {
             inventory.backups.append(backup)
         }
         return inventory
+    }
+
+    /// Every restore and failover adds a history file, and each needs a start of pgBackRest.
+    private func contents(of files: [Int: StoredFile], until deadline: Instant) async
+        -> [Int: Result<[UInt8], BackupFault>]
+    {
+        await withTaskGroup(of: (Int, Result<[UInt8], BackupFault>).self) { group in
+            var results: [Int: Result<[UInt8], BackupFault>] = [:]
+            for (index, (timeline, file)) in files.enumerated() {
+                if index >= Self.maxDownloads, let (done, result) = await group.next() { results[done] = result }
+                group.addTask {
+                    do throws(BackupFault) {
+                        return (timeline, .success(try await output(["repo-get", file.key], until: deadline)))
+                    } catch { return (timeline, .failure(error)) }
+                }
+            }
+            for await (done, result) in group { results[done] = result }
+            return results
+        }
+    }
+
+    private static let maxDownloads: Int = 8
+
+    private func storedBackups(until deadline: Instant) async -> Result<[String: Entry], BackupFault> {
+        do throws(BackupFault) {
+            return .success(try await decoded(["repo-ls", "backup/\(definition.stanza)"], until: deadline).0)
+        } catch { return .failure(error) }
     }
 
     /// When each file was archived, by its name in PostgreSQL. The repository has `DIRECTORY/NAME-CHECKSUM.gz`.

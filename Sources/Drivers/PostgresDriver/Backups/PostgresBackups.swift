@@ -58,14 +58,14 @@ package struct PostgresBackups: BackupDriver {
     package func list(_ request: ListingRequest) async throws(PortError) -> BackupListing {
         let deadline: Instant = clock.instant + request.limit
         async let live: Lineage? = Lineage(of: replaced?.definition, within: min(request.limit, Self.maxControlTime))
+        async let version: Int? = request.isForCheck ? programsVersion(within: request.limit) : nil
         let archiving: PgBackRestArchiving = await PgBackRestArchiving(of: self, for: request)
         var inventory: BackupInventory = try await archiving.scan(by: scan)
         inventory.trace(live: await live, recorded: Lineage(recorded: request.lineage))
         memory.inventory.withLock { [inventory] in $0 = inventory }
-        if let definition, request.isForCheck, clock.instant < deadline {
-            let programs = OwnerPrograms(user: definition.owner, limit: deadline - clock.instant)
-            let version: Int? = await programs.version(in: definition.programsPath)
-            memory.programs.withLock { $0 = version }
+        if request.isForCheck {
+            let found: Int? = await version
+            memory.programs.withLock { $0 = found }
         }
         var listing: BackupListing = inventory.listing(of: inventory.backups.map { facts(of: $0, in: inventory) })
         listing.notes = inventory.notes.map { "backups \(name): \($0)" }
@@ -105,6 +105,11 @@ package struct PostgresBackups: BackupDriver {
             listing.location = await DedicatedThread.run { stored.store.location(seenFrom: data) }
         }
         return listing
+    }
+
+    private func programsVersion(within limit: Duration) async -> Int? {
+        guard let definition else { return nil }
+        return await OwnerPrograms(user: definition.owner, limit: limit).version(in: definition.programsPath)
     }
 
     package func inspect(_ backup: BackupFacts, checksRepository _: Bool) async throws(PortError) -> BackupFacts {

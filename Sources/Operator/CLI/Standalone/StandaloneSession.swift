@@ -186,20 +186,20 @@ struct StandaloneSession: Sendable {
         async throws(CommandFailure)
     {
         await engine.startAgents()
-        let deadline: Instant =
-            environment.time.now.instant + (checks.map(\.timeout).max() ?? .zero) + probeTimeout
+        let start: Instant = environment.time.now.instant
+        let deadline: Instant = start + (checks.map(\.timeout).max() ?? .zero) + probeTimeout
         var progress = Progress(environment)
         while await !engine.hasResults(of: checks.map(\.id), in: regions), environment.time.now.instant < deadline {
             if !isInBackground { progress.show("running checks") }
-            try await pause()
+            try await pause(.milliseconds(environment.time.now.instant - start < .seconds(1) ? 15 : 100))
         }
     }
 
     /// How long the probes of built-in steps may delay a run.
     private static let probeTimeout: Duration = .seconds(10)
 
-    func pause() async throws(CommandFailure) {
-        do { try await environment.wait(.milliseconds(100)) } catch { throw .stoppedByOperator }
+    func pause(_ duration: Duration = .milliseconds(100)) async throws(CommandFailure) {
+        do { try await environment.wait(duration) } catch { throw .stoppedByOperator }
     }
 
     // MARK: Output
