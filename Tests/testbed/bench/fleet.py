@@ -7,8 +7,11 @@ import urllib.request
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
+from testbed.bench.crowd import Crowd, figures
+from testbed.clusters.printshop.cluster import PLAN as SHOP_PLAN
+from testbed.clusters.printshop.plans import changed
 from testbed.hosts.network import in_network
-from testbed.hosts.regions import AGENTS, NAME, SERVING, STATUS_PORT, Region
+from testbed.hosts.regions import AGENTS, NAME, SERVING, STATUS_PORT, WITNESS, Region
 from testbed.support.answer import DONE
 from testbed.support.programs import DEADLINE
 
@@ -88,6 +91,25 @@ def add_fences(lab: Any, names: list[str]) -> None:
                 region.agents.append(f"{region.name}-guard-{place + 1}")
                 AGENTS.append(region.agents[place])
             lab.cluster.more_fences[region.agents[place]] = dict.fromkeys(names[first:first + FENCES_PER_AGENT], FENCE)
+
+
+def add_agents(lab: Any, number: int) -> None:
+    """In a region of their own, from which they watch one application."""
+    region = Region("ap-south-1", WITNESS.address, [], False, WITNESS.network)
+    plan = changed(SHOP_PLAN, "    role: witness\n", f"    role: witness\n  {region.name}:\n    role: witness\n")
+    address = lab.cluster.seats[0].address
+    # A plan may name only a region that has agents.
+    crowd = Crowd(lab, region, address)
+    first = crowd.report_to(address, 2, PATIENCE)
+    figures(first)
+    lab.order("plan", "apply", lab.cluster.plan_file(plan)).must_be(DONE)
+    first.kill()
+    crowd.assigned = crowd.assignment(address)
+    figures(crowd.report_to(address, number, 2 * PATIENCE))
+    time.sleep(SETTLING)
+    # The fleet's plans check only their hosts, so Holdfast does not claim that they serve.
+    lab.wait("all to be well again", PATIENCE, lambda: all(
+        one["briefing"]["service"] == "served" or one["briefing"].get("isUnchecked") for one in lab.ask("status")["applications"]))
 
 
 def apply(lab: Any, name: str, priority: int, every: str) -> None:

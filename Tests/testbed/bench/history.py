@@ -17,7 +17,8 @@ from datetime import datetime, timedelta
 from pathlib import Path
 from typing import Any
 
-from testbed.bench.recovery import AGENT, PRIVATE, SETUPS, Server
+from testbed.bench.kinds import KINDS
+from testbed.bench.one_server import AGENT, PRIVATE, Server
 from testbed.bench.restore import positive
 from testbed.services.restic import encode, seal
 from testbed.services.storage import wait_for_port
@@ -111,8 +112,8 @@ def report(facts: dict[str, Any]) -> None:
 
 def main() -> None:
     directory, binaries, days, runs = sys.argv[1:]
-    server: Server = Server(SETUPS["pg_dump"], Path(directory), binaries, 1)
-    server.run(f"""{server.setup.create}
+    server: Server = Server(KINDS["pg_dump"], Path(directory), binaries, 1)
+    server.run(f"""{server.kind.create}
         mkdir uploads; seq 1000 >uploads/first
         holdfast init --repository {REPOSITORY} --allow-local --application shop --backup-only --dumps --files uploads""")
     backdate(server, int(days))

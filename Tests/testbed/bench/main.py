@@ -18,13 +18,12 @@ from testbed.bench import monitoring
 from testbed.bench import objects
 from testbed.bench import overload
 from testbed.bench import patroni
-from testbed.bench import recovery
 from testbed.bench import restore
 from testbed.bench import self_failures
 from testbed.bench import soak
 from testbed.bench import switchover
-from testbed.bench import take
 from testbed.bench import throttle
+from testbed.bench import waits
 from testbed.bench.runs import apart, failures, spread
 from testbed.bench.times import TIMES, named
 from testbed.support.programs import NEEDS_PROGRAMS, Failure
@@ -86,9 +85,8 @@ def main():
     soak.add_command(commands)
     switchover.add_command(commands)
     objects.add_command(commands)
-    take.add_command(commands)
     restore.add_command(commands)
-    recovery.add_command(commands)
+    waits.add_command(commands)
     compose.add_command(commands)
     listing.add_command(commands)
     history.add_command(commands)

@@ -12,13 +12,11 @@ from contextlib import suppress
 from typing import Any
 
 from testbed.bench import alone, fleet
-from testbed.bench.crowd import PLAIN_TLS, Crowd, figures
+from testbed.bench.crowd import PLAIN_TLS
 from testbed.bench.usage import Usage
 from testbed.clients.browser import Browser
 from testbed.clients.console import Console
-from testbed.clusters.printshop.cluster import PLAN
-from testbed.clusters.printshop.plans import changed
-from testbed.hosts.regions import AGENTS, WITNESS, Region
+from testbed.hosts.regions import AGENTS
 from testbed.support.answer import DONE
 
 TABS, LOADS = 7, 5
@@ -37,7 +35,7 @@ def measure(lab: Any, applications: int, agents: int) -> dict[str, Any]:
     lab.cluster.environment |= PLAIN_TLS
     # Checks every 5 s, and the shops that answer them, would take one of two processors.
     priorities = fleet.prepare(lab, applications, every="15s")
-    add_agents(lab, agents - len(AGENTS))
+    fleet.add_agents(lab, agents - len(AGENTS))
     # On a workstation it would not compete with the cluster's programs, which saturate both CPUs here.
     os.nice(-10)
     console = Console(lab)
@@ -55,25 +53,6 @@ def measure(lab: Any, applications: int, agents: int) -> dict[str, Any]:
     for _ in range(TABS):
         threading.Thread(target=keep_reading, args=[read], daemon=True).start()
     return paints | {"kb": round(max(sizes) / 1000), "processor_ms_a_page": round(cost * 1000, 1)} | move(lab, console, list(priorities))
-
-
-def add_agents(lab: Any, number: int) -> None:
-    """In a region of their own, from which they watch one application."""
-    region = Region("ap-south-1", WITNESS.address, [], False, WITNESS.network)
-    plan = changed(PLAN, "    role: witness\n", f"    role: witness\n  {region.name}:\n    role: witness\n")
-    address = lab.cluster.seats[0].address
-    # A plan may name only a region that has agents.
-    crowd = Crowd(lab, region, address)
-    first = crowd.report_to(address, 2, fleet.PATIENCE)
-    figures(first)
-    lab.order("plan", "apply", lab.cluster.plan_file(plan)).must_be(DONE)
-    first.kill()
-    crowd.assigned = crowd.assignment(address)
-    figures(crowd.report_to(address, number, 2 * fleet.PATIENCE))
-    time.sleep(fleet.SETTLING)
-    # The fleet's plans check only their hosts, so Holdfast does not claim that they serve.
-    lab.wait("all to be well again", fleet.PATIENCE, lambda: all(
-        one["briefing"]["service"] == "served" or one["briefing"].get("isUnchecked") for one in lab.ask("status")["applications"]))
 
 
 def paint(lab: Any, console: Console) -> tuple[dict[str, Any], str]:
